@@ -49,7 +49,7 @@ final class JavaClientCommand extends ClusterBenchCommand {
     @Mixin
     LoadOptions options = new LoadOptions();
 
-    private record Load(String name, LoadClient caller, int inFlight) {}
+    private record Load(String name, LoadClient client, int inFlight) {}
 
     @Override
     boolean measure() throws IOException, InterruptedException {
@@ -82,7 +82,7 @@ final class JavaClientCommand extends ClusterBenchCommand {
             List<Load> loads, int times, int forSeconds, List<LoopbackCluster> clusters)
             throws IOException, InterruptedException {
         return RoundResults.inTurn(times, loads, (each, round) -> {
-            LoadResult result = new LoadGenerator(each.caller())
+            LoadResult result = new LoadGenerator(each.client())
                     .run(load(WorkloadMix.PUT, each.inFlight(), 0, 0, forSeconds, options));
             for (LoopbackCluster cluster : clusters) {
                 cluster.settle();

@@ -59,30 +59,30 @@ final class LeasesCommand extends ClusterBenchCommand {
         within("--ttl", ttlSeconds, 2, 3_600);
         LoopbackCluster cluster = start(system());
         MemberStatusSampler sampler = own(new MemberStatusSampler(cluster));
-        LeaseLoad crowd = own(new LeaseLoad(cluster.endpoints(), leases, ttlSeconds));
-        boolean held = measure(new LoadGenerator(connect(cluster, clients)), crowd);
+        LeaseLoad load = own(new LeaseLoad(cluster.endpoints(), leases, ttlSeconds));
+        boolean held = measure(new LoadGenerator(connect(cluster, clients)), load);
         printLine(
                 "%d leader changes; memory of a member up to %,d MiB",
                 sampler.leaderChanges(), sampler.maxResidentMiB());
         return held;
     }
 
-    private boolean measure(LoadGenerator puts, LeaseLoad crowd) throws IOException, InterruptedException {
+    private boolean measure(LoadGenerator puts, LeaseLoad load) throws IOException, InterruptedException {
         LoadResult alone = puts.run(spec(warmupSeconds, Math.min(seconds, 20)));
         printLine("granting %,d leases of %d s ...", leases, ttlSeconds);
-        printLine("granted, with a key on each, in %.1f s", secondsOf(crowd::grant));
+        printLine("granted, with a key on each, in %.1f s", secondsOf(load::grant));
 
-        long before = crowd.renewed();
+        long before = load.renewed();
         LoadResult duringRenewals = puts.run(spec(0, seconds));
-        long renewed = crowd.renewed() - before;
-        int endedMeanwhile = crowd.expiries().count();
+        long renewed = load.renewed() - before;
+        int endedMeanwhile = load.expiries().count();
         printLine(
                 "kept alive for %d s: %,d renewals a second; %,d were late; %,d of %,d leases ended",
-                seconds, renewed / seconds, crowd.late(), endedMeanwhile, leases);
+                seconds, renewed / seconds, load.late(), endedMeanwhile, leases);
 
-        crowd.stopRenewals();
+        load.stopRenewals();
         printLine("letting the leases expire ...");
-        LeaseExpiryWatcher expiries = crowd.expiries();
+        LeaseExpiryWatcher expiries = load.expiries();
         expiries.await(1, ttlSeconds + TIMEOUT_SECONDS);
         LoadResult during = puts.run(spec(0, Math.max(1, leases / ENDS_PER_SECOND * 8 / 10)));
         int meanwhile = expiries.count();
@@ -101,12 +101,12 @@ final class LeasesCommand extends ClusterBenchCommand {
         printLine(table);
         boolean held = endedMeanwhile == 0
                 && expiries.early() == 0
-                && crowd.gone() == 0
-                && crowd.broken() == 0
+                && load.gone() == 0
+                && load.broken() == 0
                 && alone.failed() + duringRenewals.failed() + during.failed() == 0;
         printLine(
                 "%s: none ended early, no renewal was refused (%,d) or stream broken (%,d), no put failed",
-                held ? "yes" : "NO", crowd.gone(), crowd.broken());
+                held ? "yes" : "NO", load.gone(), load.broken());
         return held;
     }
 

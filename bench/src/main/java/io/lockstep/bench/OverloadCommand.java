@@ -109,13 +109,13 @@ final class OverloadCommand extends ClusterBenchCommand {
 
         int rate = (int) Math.min(LoadSpec.MAX_RATE_PER_SECOND, Math.round(before.perSecond() * factor));
         printLine("offering %,d/s for %d s", rate, seconds);
-        OverloadGenerator flood = new OverloadGenerator(connections, spec(clients, rate, 0, seconds));
-        List<OverloadGenerator.Second> flooded = flood.run();
+        OverloadGenerator overload = new OverloadGenerator(connections, spec(clients, rate, 0, seconds));
+        List<OverloadGenerator.Second> flooded = overload.run();
         double kept = print(flooded) / before.perSecond();
         printLine("status requests answered during the overload: %s", sampler.answered());
 
         int recovered = recovery(generator, before);
-        flood.drain();
+        overload.drain();
         return verdict(sampler, kept, recovered);
     }
 

@@ -96,10 +96,10 @@ final class ProfileCommand extends ClusterBenchCommand {
         TextTable table = new TextTable("CPU time", "seconds", "share");
         profile.byCategory().entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-                .forEach(purpose -> table.row(
-                        purpose.getKey().toString(),
-                        figure("%,.2f", purpose.getValue()),
-                        figure("%.0f %%", 100 * purpose.getValue() / profile.seconds())));
+                .forEach(category -> table.row(
+                        category.getKey().toString(),
+                        figure("%,.2f", category.getValue()),
+                        figure("%.0f %%", 100 * category.getValue() / profile.seconds())));
         printLine(table);
     }
 }

@@ -131,13 +131,13 @@ final class SharedPrefixCommand extends ClusterBenchCommand {
         printLine("%ncost: %,d keys with values of %,d bytes", options.keys, options.valueBytes);
         try (LoopbackCluster third = LoopbackCluster.start(system(), servers.folder());
                 SiteUnderLoad alone = new SiteUnderLoad(third, clients)) {
-            PutOverheadMeasurement cost = new PutOverheadMeasurement(alone, link);
-            printLine(cost.bytes(highest));
+            PutOverheadMeasurement overhead = new PutOverheadMeasurement(alone, link);
+            printLine(overhead.bytes(highest));
             if (firstWarmup > 0) {
-                cost.warmUp(highest.lasting(firstWarmup));
+                overhead.warmUp(highest.lasting(firstWarmup));
             }
             printLine("");
-            printLine(cost.rates(highest, rounds));
+            printLine(overhead.rates(highest, rounds));
             return reportFailures("the cluster that shares nothing", alone);
         }
     }

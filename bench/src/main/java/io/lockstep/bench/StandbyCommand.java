@@ -55,8 +55,8 @@ final class StandbyCommand extends ClusterBenchCommand {
         LoadSpec steady = load(WorkloadMix.PUT, 1, rate, 0, seconds, options);
         LoadSpec highest = load(WorkloadMix.PUT, clients, 0, 0, seconds, options);
         LoopbackCluster single = start(system());
-        StandbyLoadRunner alone = turns(single, single);
-        StandbyLoadRunner followed = turns(start(system()), start(named("lockstep")));
+        StandbyLoadRunner alone = loadRunner(single, single);
+        StandbyLoadRunner followed = loadRunner(start(system()), start(named("lockstep")));
         followed.follow();
         printLine("warming up for %d s each", firstWarmup);
         alone.run(highest.lasting(firstWarmup));
@@ -66,7 +66,7 @@ final class StandbyCommand extends ClusterBenchCommand {
         return failed == 0;
     }
 
-    private StandbyLoadRunner turns(LoopbackCluster source, LoopbackCluster standby) {
+    private StandbyLoadRunner loadRunner(LoopbackCluster source, LoopbackCluster standby) {
         return new StandbyLoadRunner(source, standby, connect(source, clients), connect(standby, 1));
     }
 

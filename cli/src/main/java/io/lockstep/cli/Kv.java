@@ -70,17 +70,17 @@ public final class Kv {
     }
 
     private static int execute(String[] words, Console console) {
-        SplitCommandLine arguments = SplitCommandLine.of(words);
-        List<String> named = arguments.command();
+        SplitCommandLine commandLine = SplitCommandLine.of(words);
+        List<String> named = commandLine.command();
         if (named.isEmpty()) {
-            return withoutCommand(arguments, console);
+            return withoutCommand(commandLine, console);
         }
         if (named.get(0).equals("help")) {
-            return help(arguments.withoutConnection().rest(), console);
+            return help(commandLine.withoutConnection().rest(), console);
         }
         CommandTable.Row command = CommandTable.named(named);
         if (command.isGroup()
-                && (arguments.rest().contains("--help") || arguments.rest().contains("-h"))) {
+                && (commandLine.rest().contains("--help") || commandLine.rest().contains("-h"))) {
             overview(command, console);
             return CommandFailed.DONE;
         }
@@ -89,39 +89,39 @@ public final class Kv {
                     words, console, console.shared().get().options());
         }
         if (named.get(0).equals("archive")) {
-            arguments = arguments.withoutConnection();
+            commandLine = commandLine.withoutConnection();
         }
-        if (readsArchive(command, arguments)
+        if (readsArchive(command, commandLine)
                 && !ExternalModuleCommands.hasServer()
                 && SubprocessCommandRunner.isPossible()) {
             return SubprocessCommandRunner.run(
-                    nameFirst(command, arguments.rest()),
+                    nameFirst(command, commandLine.rest()),
                     console,
                     console.shared().map(ShellSession::options).orElseGet(ConnectionOptions::new));
         }
         if (command.name().equals("version")
                 || (command.isDelegated() && named.get(0).equals("snapshot"))) {
-            if (command.name().equals("snapshot restore") && arguments.namesCluster()) {
+            if (command.name().equals("snapshot restore") && commandLine.namesCluster()) {
                 console.note(
                         "kv: --endpoints, --site and --node have no effect here: a restore creates a data directory for a"
                                 + " new cluster, and changes no running one (docs/operate/backups.md)");
             }
-            arguments = arguments.withoutConnection();
+            commandLine = commandLine.withoutConnection();
         }
         if (command.isDelegated()) {
-            return delegate(command, arguments.rest(), words[0].equals(named.get(0)), console);
+            return delegate(command, commandLine.rest(), words[0].equals(named.get(0)), console);
         }
         if (console.shared().isEmpty()) {
             EnvironmentVariables.check(console);
         }
-        Optional<ClientCommand> plain = GetPutFastPath.of(command.name(), arguments.rest(), console);
+        Optional<ClientCommand> plain = GetPutFastPath.of(command.name(), commandLine.rest(), console);
         if (plain.isPresent()) {
             return GetPutFastPath.run(plain.get(), console);
         }
         CommandLine line = CommandTable.line(command, console);
         List<String> rest = line.getCommand() instanceof WatchCommand watch
-                ? watch.takeCommand(arguments.rest())
-                : arguments.rest();
+                ? watch.takeCommand(commandLine.rest())
+                : commandLine.rest();
         return line.setExecutionStrategy(new AccidentalHelpFlagGuard()).execute(rest.toArray(String[]::new));
     }
 
@@ -142,17 +142,17 @@ public final class Kv {
     }
 
     /** The launcher gives these commands the server's classes, but only if their name is the first argument. */
-    private static boolean readsArchive(CommandTable.Row command, SplitCommandLine arguments) {
+    private static boolean readsArchive(CommandTable.Row command, SplitCommandLine commandLine) {
         return switch (command.name()) {
             case "archive status", "archive verify", "archive log" -> true;
             case "undo", "snapshot save", "recover" ->
-                arguments.rest().stream().anyMatch(word -> word.matches("--archive(=.*)?"));
+                commandLine.rest().stream().anyMatch(word -> word.matches("--archive(=.*)?"));
             default -> false;
         };
     }
 
-    private static int withoutCommand(SplitCommandLine arguments, Console console) {
-        for (String option : arguments.rest()) {
+    private static int withoutCommand(SplitCommandLine commandLine, Console console) {
+        for (String option : commandLine.rest()) {
             switch (option) {
                 case "-h", "--help" -> {
                     return help(List.of(), console);

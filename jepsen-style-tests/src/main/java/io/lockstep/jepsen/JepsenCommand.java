@@ -78,16 +78,16 @@ public final class JepsenCommand implements Runnable {
             description =
                     "Runs one test: starts a cluster, runs clients while it injects faults, and checks the results.",
             mixinStandardHelpOptions = true)
-    int test(@Mixin TestCommandOptions request, @Mixin ServerOptions servers) {
+    int test(@Mixin TestCommandOptions commandOptions, @Mixin ServerOptions servers) {
         CommandLine test = subcommand("test");
         PrintWriter out = test.getOut();
         TestOptions options;
         try {
-            options = request.options(servers);
+            options = commandOptions.options(servers);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(test, e.getMessage());
         }
-        if (!options.faults().isEmpty() && options.plan().steps().isEmpty()) {
+        if (!options.faults().isEmpty() && options.schedule().steps().isEmpty()) {
             throw new ParameterException(
                     test,
                     "--time " + options.time().toSeconds() + " is too short for a fault: raise it, or use -n none");
@@ -97,12 +97,12 @@ public final class JepsenCommand implements Runnable {
             if (inside.isPresent()) {
                 return inside.getAsInt();
             }
-            RunResult outcomes = TestRun.run(options, line -> print(out, line));
-            print(out, TextReport.of(outcomes));
-            if (outcomes.verdict() != Verdict.VALID) {
+            RunResult runResult = TestRun.run(options, line -> print(out, line));
+            print(out, TextReport.of(runResult));
+            if (runResult.verdict() != Verdict.VALID) {
                 print(out, "again: " + options.command());
             }
-            return outcomes.verdict() == Verdict.VALID ? DONE : FAILED;
+            return runResult.verdict() == Verdict.VALID ? DONE : FAILED;
         } catch (IOException | IllegalStateException e) {
             print(test.getErr(), "kv jepsen test: " + ExceptionMessages.of(e));
             return FAILED;

@@ -106,12 +106,12 @@ final class MatrixCommand implements Callable<Integer> {
         if (inside.isPresent()) {
             return inside.getAsInt();
         }
-        MatrixRunner run;
+        MatrixRunner runner;
         try {
-            run = new MatrixRunner(servers.kind(), servers.results, line -> JepsenCommand.print(out, line));
+            runner = new MatrixRunner(servers.kind(), servers.results, line -> JepsenCommand.print(out, line));
             return what.soak == null
-                    ? runAll(run, FaultMatrix.SMOKE, out)
-                    : soak(run, duration(what.soak), groups, out);
+                    ? runAll(runner, FaultMatrix.SMOKE, out)
+                    : soak(runner, duration(what.soak), groups, out);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage());
         }
@@ -137,11 +137,11 @@ final class MatrixCommand implements Callable<Integer> {
     }
 
     /** Runs the tests, and returns 0 if each had the expected result. */
-    static int runAll(MatrixRunner run, List<MatrixCell> cells, PrintWriter out) throws IOException {
+    static int runAll(MatrixRunner runner, List<MatrixCell> cells, PrintWriter out) throws IOException {
         List<CellResult> results = new ArrayList<>();
         int wrong = 0;
         for (MatrixCell cell : cells) {
-            MatrixRunner.Ran ran = run.run(cell);
+            MatrixRunner.Ran ran = runner.run(cell);
             results.add(ran.result());
             wrong += ran.asExpected() ? 0 : 1;
         }
@@ -155,16 +155,17 @@ final class MatrixCommand implements Callable<Integer> {
         return wrong == 0 ? 0 : 1;
     }
 
-    private int soak(MatrixRunner run, Duration time, Set<Group> groups, PrintWriter out) throws IOException {
+    private int soak(MatrixRunner runner, Duration time, Set<Group> groups, PrintWriter out) throws IOException {
         long endNanos = System.nanoTime() + time.toNanos();
         boolean allValid = true;
         JepsenCommand.print(
-                out, "Most tests take 30 to 60 s, and each prints a line when it ends. Results: " + run.results());
+                out, "Most tests take 30 to 60 s, and each prints a line when it ends. Results: " + runner.results());
         while (System.nanoTime() - endNanos < 0) {
-            allValid &= run.run(FaultMatrix.nextAfter(CellResult.read(MatrixRunner.fileIn(run.results())), groups))
+            allValid &= runner.run(
+                            FaultMatrix.nextAfter(CellResult.read(MatrixRunner.fileIn(runner.results())), groups))
                     .asExpected();
         }
-        JepsenCommand.print(out, ResultSummary.of(CellResult.read(MatrixRunner.fileIn(run.results()))));
+        JepsenCommand.print(out, ResultSummary.of(CellResult.read(MatrixRunner.fileIn(runner.results()))));
         return allValid ? 0 : 1;
     }
 }

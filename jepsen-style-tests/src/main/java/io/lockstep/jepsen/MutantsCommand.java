@@ -94,9 +94,9 @@ final class MutantsCommand implements Callable<Integer> {
     }
 
     /** A bug that keeps the cluster from starting counts as not found, because no checker has seen it. */
-    private MutantRunner.Findings findings(MutantRunner run, Mutant mutant) {
+    private MutantRunner.Findings findings(MutantRunner runner, Mutant mutant) {
         try {
-            return run.run(mutant, firstSeed, seeds);
+            return runner.run(mutant, firstSeed, seeds);
         } catch (IOException e) {
             return new MutantRunner.Findings(0, seeds, List.of(), "BROKEN: " + e.getMessage());
         }

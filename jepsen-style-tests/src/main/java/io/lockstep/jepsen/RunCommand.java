@@ -118,9 +118,9 @@ final class RunCommand implements Callable<Integer> {
             throw new ParameterException(line, e.getMessage());
         }
         try {
-            RunResult outcomes = ProgramRun.run(options, text -> JepsenCommand.print(out, text));
-            JepsenCommand.print(out, TextReport.conclusion(outcomes));
-            if (outcomes.verdict() == Verdict.VALID) {
+            RunResult runResult = ProgramRun.run(options, text -> JepsenCommand.print(out, text));
+            JepsenCommand.print(out, TextReport.conclusion(runResult));
+            if (runResult.verdict() == Verdict.VALID) {
                 return CommandLine.ExitCode.OK;
             }
             JepsenCommand.print(out, "again: " + options.again());

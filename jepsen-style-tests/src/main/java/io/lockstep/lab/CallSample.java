@@ -14,7 +14,7 @@ import io.lockstep.api.ReadPath;
  * @param missing the number of members that an {@code all} write reported as not having the write
  */
 record CallSample(
-        ConsistencyOrAckLevel setting,
+        ConsistencyOrAckLevel level,
         int node,
         int sequence,
         long askedRevision,
@@ -52,7 +52,7 @@ record CallSample(
 
     /** The key of a write. */
     String key() {
-        return key(setting, node, sequence);
+        return key(level, node, sequence);
     }
 
     static String prefix(ConsistencyOrAckLevel level) {

@@ -13,22 +13,22 @@ import java.util.stream.Stream;
  * that it reports, and none assumes that a planned fault happened.
  */
 final class ChartCaptions {
-    private final LabResults run;
+    private final LabResults results;
 
-    ChartCaptions(LabResults run) {
-        this.run = run;
+    ChartCaptions(LabResults results) {
+        this.results = results;
     }
 
     String overview() {
-        String faults = run.faults().stream()
+        String faults = results.faults().stream()
                 .map(fault -> fault.kind().label() + " (n" + fault.node() + ")")
                 .collect(Collectors.joining(", "));
-        return "Clients called three members at every level at once for " + Math.round(run.seconds()) + " seconds. "
+        return "Clients called three members at every level at once for " + Math.round(results.seconds()) + " seconds. "
                 + (faults.isEmpty() ? "No fault was completed." : "The faults, shaded in the charts: " + faults + ".");
     }
 
     String member(int node) {
-        String faults = run.faults().stream()
+        String faults = results.faults().stream()
                 .filter(fault -> fault.node() == node)
                 .map(fault -> "n" + node + effect(fault.kind()))
                 .collect(Collectors.joining(" "));
@@ -47,8 +47,8 @@ final class ChartCaptions {
 
     private String minority() {
         Function<ConsistencyOrAckLevel, String> answered =
-                level -> of(run.figures(level).minority());
-        return run.hasMinority()
+                level -> of(results.figures(level).minority());
+        return results.hasMinority()
                 ? " Reads that it answered alone: " + each(ConsistencyOrAckLevel.reads(), answered)
                         + ". Writes that it acknowledged: " + each(ConsistencyOrAckLevel.writes(), answered) + "."
                 : "";
@@ -57,10 +57,10 @@ final class ChartCaptions {
     /** Returns how long writes paused, or empty if no fault hit a leader. */
     Optional<String> standstill() {
         return Stream.of(
-                        run.standstill()
+                        results.standstill()
                                 .partitionMillis()
                                 .map(millis -> NumberFormatter.millis(millis) + " during the partition"),
-                        run.standstill()
+                        results.standstill()
                                 .crashMillis()
                                 .map(millis -> NumberFormatter.millis(millis) + " during the leader crash"))
                 .flatMap(Optional::stream)
@@ -69,14 +69,14 @@ final class ChartCaptions {
     }
 
     String writesOverTime() {
-        WriteFigures all = run.write(ConsistencyOrAckLevel.ALL);
+        WriteFigures all = results.write(ConsistencyOrAckLevel.ALL);
         return "A write with ack=all waits for the slowest member. If a member stays silent, the answer names it; "
                 + NumberFormatter.count(all.namedMissing()) + " answers did.";
     }
 
     String staleness() {
-        ReadFigures stale = run.read(ConsistencyOrAckLevel.STALE);
-        return "The lines show the highest value in each " + NumberFormatter.millis(run.binSeconds() * 1_000) + "."
+        ReadFigures stale = results.read(ConsistencyOrAckLevel.STALE);
+        return "The lines show the highest value in each " + NumberFormatter.millis(results.binSeconds() * 1_000) + "."
                 + ifMeasured(" The stalest answer was ", stale.maxTrueMillis(), " behind.")
                 + ifMeasured(" The highest proven staleness was ", stale.maxProvenMillis(), ".")
                 + ifMeasured(" Outside the faults, its median was ", stale.healthyMedianProvenMillis(), ".");
@@ -87,7 +87,7 @@ final class ChartCaptions {
     }
 
     String proof() {
-        LabResults.Proof proof = run.proof();
+        LabResults.Proof proof = results.proof();
         String verdict = proof.violations() == 0
                 ? "none of them was staler than it had proven."
                 : NumberFormatter.count(proof.violations())
@@ -106,12 +106,12 @@ final class ChartCaptions {
         return "Acknowledged writes that were missing at the end: "
                 + each(
                         ConsistencyOrAckLevel.writes(),
-                        level -> NumberFormatter.count(run.write(level).lost()))
+                        level -> NumberFormatter.count(results.write(level).lost()))
                 + ". Only ack=accepted may lose writes, because the leader answers before it has replicated them.";
     }
 
     String shop() {
-        LabResults.ShopFigures shop = run.shop();
+        LabResults.ShopFigures shop = results.shop();
         return shop.buyers() + " buyers competed for " + NumberFormatter.count(shop.stock())
                 + " items. With a stale read and then a plain write, the shop " + sales(shop.staleReads())
                 + ". With transactions, it " + sales(shop.transactions()) + "; buyers retried "

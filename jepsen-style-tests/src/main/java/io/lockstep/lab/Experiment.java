@@ -51,8 +51,8 @@ final class Experiment {
     Observations run() throws IOException, InterruptedException {
         everyMemberHas("lab/price");
         progress.phase("warming up");
-        try (OpenLoopLoadGenerator traffic = OpenLoopLoadGenerator.start(labCluster, options.seed())) {
-            warmUp(traffic);
+        try (OpenLoopLoadGenerator load = OpenLoopLoadGenerator.start(labCluster, options.seed())) {
+            warmUp(load);
             progress.phase("the workload runs without a fault");
             long originNanos = System.nanoTime();
             LabFaultInjector faults = new LabFaultInjector(labCluster, options.seconds(), progress, originNanos);
@@ -62,20 +62,20 @@ final class Experiment {
                 metadata.missing("the rest of the workload", e);
             }
             long endedNanos = System.nanoTime();
-            List<CallSample> samples = traffic.finish();
+            List<CallSample> samples = load.finish();
             progress.phase("reading back what was written");
             try {
                 everyMemberHas("lab/end");
             } catch (IOException e) {
                 metadata.missing("whether all members caught up in the end", e);
             }
-            return new Observations(originNanos, endedNanos, faults.done(), samples, found(), traffic.latestNanos());
+            return new Observations(originNanos, endedNanos, faults.done(), samples, found(), load.latestNanos());
         }
     }
 
-    private static void warmUp(OpenLoopLoadGenerator traffic) {
+    private static void warmUp(OpenLoopLoadGenerator load) {
         Wait.millis(WARM_UP.toMillis());
-        Wait.until(LONGEST_WARM_UP.minus(WARM_UP), 100, traffic::isKeepingUp);
+        Wait.until(LONGEST_WARM_UP.minus(WARM_UP), 100, load::isKeepingUp);
     }
 
     /** Repeats a put until every member has applied it, which proves that all members are up and have caught up. */

@@ -27,12 +27,12 @@ final class LabCharts {
     private static final Kind IN_STOCK = new Kind("within the stock", Fill.PALE);
     private static final Kind OVERSOLD = new Kind("beyond the stock", Fill.HATCHED);
 
-    private final LabResults run;
+    private final LabResults results;
     private final BinnedTimeAxis time;
 
-    LabCharts(LabResults run) {
-        this.run = run;
-        this.time = new BinnedTimeAxis(run.seconds(), run.binSeconds(), run.bands());
+    LabCharts(LabResults results) {
+        this.results = results;
+        this.time = new BinnedTimeAxis(results.seconds(), results.binSeconds(), results.bands());
     }
 
     /** The names of the two outcomes that a lane shows. */
@@ -48,16 +48,17 @@ final class LabCharts {
     Chart answers(int node) {
         return time.lanes(
                 "Clients of " + member(node),
-                run.answers().stream()
+                results.answers().stream()
                         .filter(each -> each.node() == node)
-                        .map(each -> lane(each.setting(), CALLS, each.answered(), each.failed()))
+                        .map(each -> lane(each.level(), CALLS, each.answered(), each.failed()))
                         .toList());
     }
 
     Chart losses() {
         List<Lane> lanes = new ArrayList<>();
         for (ConsistencyOrAckLevel level : ConsistencyOrAckLevel.writes()) {
-            LabResults.Losses losses = Objects.requireNonNull(run.acknowledged().get(level));
+            LabResults.Losses losses =
+                    Objects.requireNonNull(results.acknowledged().get(level));
             lanes.add(lane(level, WRITES, losses.kept(), losses.lost()));
         }
         return time.lanes("Acknowledged writes, by the time of sending", lanes);
@@ -68,9 +69,9 @@ final class LabCharts {
         for (int bin = 0; bin < good.size(); bin++) {
             long goodCount = Math.round(good.get(bin).y());
             long badCount = Math.round(bad.get(bin).y());
-            double from = good.get(bin).x() - run.binSeconds() / 2;
+            double from = good.get(bin).x() - results.binSeconds() / 2;
             String detail = goodCount + " " + shares.good() + ", " + badCount + " " + shares.bad();
-            spans.add(new Span(shares.kind(goodCount, badCount), from, from + run.binSeconds(), "", detail));
+            spans.add(new Span(shares.kind(goodCount, badCount), from, from + results.binSeconds(), "", detail));
         }
         return new Lane(name(level), spans);
     }
@@ -81,7 +82,7 @@ final class LabCharts {
 
     /** Names a member and the faults that hit it. */
     private String member(int node) {
-        List<String> faults = run.faults().stream()
+        List<String> faults = results.faults().stream()
                 .filter(fault -> fault.node() == node)
                 .map(fault -> fault.kind().label())
                 .toList();
@@ -90,7 +91,7 @@ final class LabCharts {
 
     List<Chart> latencies() {
         Chart healthy = latencyRanges("Without a fault", LabResults.Figures::healthy);
-        return run.faults().isEmpty()
+        return results.faults().isEmpty()
                 ? List.of(healthy)
                 : List.of(healthy, latencyRanges("Under faults", LabResults.Figures::faulty));
     }
@@ -98,7 +99,7 @@ final class LabCharts {
     private Chart latencyRanges(String label, Function<LabResults.Figures, LabResults.Quantiles> which) {
         List<Lane> lanes = new ArrayList<>();
         for (ConsistencyOrAckLevel level : ConsistencyOrAckLevel.values()) {
-            LabResults.Quantiles latency = which.apply(run.figures(level));
+            LabResults.Quantiles latency = which.apply(results.figures(level));
             String text = NumberFormatter.millis(latency.medianMillis()) + " to "
                     + NumberFormatter.millis(latency.p99Millis());
             Span span = new Span(
@@ -114,7 +115,7 @@ final class LabCharts {
 
     /** All charts of latency share one axis, so that they can be compared. */
     private Axis latencyAxis() {
-        double lowest = run.latency().values().stream()
+        double lowest = results.latency().values().stream()
                 .flatMap(each -> each.median().stream())
                 .mapToDouble(Point::y)
                 .reduce(1, Math::min);
@@ -129,12 +130,12 @@ final class LabCharts {
 
     private Chart latencyLines(
             String label, List<ConsistencyOrAckLevel> settings, Function<LabResults.Latency, List<Point>> which) {
-        BinnedTimeAxis wider =
-                new BinnedTimeAxis(run.seconds(), SampleAnalyzer.BINS_PER_LATENCY * run.binSeconds(), run.bands());
+        BinnedTimeAxis wider = new BinnedTimeAxis(
+                results.seconds(), SampleAnalyzer.BINS_PER_LATENCY * results.binSeconds(), results.bands());
         List<Series> series = settings.stream()
                 .map(level -> new Series(
                         level.label(),
-                        which.apply(Objects.requireNonNull(run.latency().get(level)))))
+                        which.apply(Objects.requireNonNull(results.latency().get(level)))))
                 .toList();
         return new TimeChart(label, wider, latencyAxis(), series);
     }
@@ -146,7 +147,8 @@ final class LabCharts {
     }
 
     private Chart stalenessAt(int node) {
-        LabResults.Staleness staleness = Objects.requireNonNull(run.staleness().get(node));
+        LabResults.Staleness staleness =
+                Objects.requireNonNull(results.staleness().get(node));
         return new TimeChart(
                 member(node),
                 time,
@@ -155,7 +157,7 @@ final class LabCharts {
     }
 
     private Axis stalenessAxis() {
-        double highest = run.reads().stream()
+        double highest = results.reads().stream()
                 .flatMap(read -> Stream.of(read.maxTrueMillis(), read.maxProvenMillis()))
                 .filter(Double::isFinite)
                 .reduce(10.0, Math::max);
@@ -165,7 +167,7 @@ final class LabCharts {
     Chart proof() {
         List<Series> series = new ArrayList<>();
         for (ConsistencyOrAckLevel level : ConsistencyOrAckLevel.reads()) {
-            List<Point> pairs = run.proof().pairs().getOrDefault(level, List.of());
+            List<Point> pairs = results.proof().pairs().getOrDefault(level, List.of());
             series.add(new Series(
                     level.label() + " (" + NumberFormatter.count(pairs.size()) + ")",
                     pairs.stream().distinct().toList()));
@@ -184,13 +186,13 @@ final class LabCharts {
                 Axis.linear(""),
                 List.of(),
                 List.of(
-                        sales("transactions", run.shop().transactions()),
-                        sales("stale read, write", run.shop().staleReads())));
+                        sales("transactions", results.shop().transactions()),
+                        sales("stale read, write", results.shop().staleReads())));
     }
 
     private Lane sales(String label, LabResults.Sales sales) {
         double sold = (double) sales.sold();
-        double stock = (double) run.shop().stock();
+        double stock = (double) results.shop().stock();
         String text =
                 NumberFormatter.count(sales.sold()) + " sold, " + NumberFormatter.count(sales.oversold()) + " too many";
         Span within = new Span(IN_STOCK, 0, Math.min(sold, stock), text, text);

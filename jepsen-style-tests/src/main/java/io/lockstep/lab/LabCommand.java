@@ -84,21 +84,21 @@ public final class LabCommand implements Callable<Integer> {
         Path page = out.toString().endsWith(".html") ? out : out.resolve(PAGE);
         String command = "kv lab --seconds " + seconds + " --seed " + chosen + (inProcess ? " --in-process" : "");
         boolean terminal = Boolean.getBoolean("kv.terminal") && System.getenv("NO_COLOR") == null;
-        LabResults run;
+        LabResults results;
         Duration expected = Duration.ofSeconds(seconds).plus(LabRunner.OVERHEAD);
         try (ProgressDisplay progress = new ProgressDisplay(System.err, terminal, expected)) {
-            run = LabRunner.run(
+            results = LabRunner.run(
                     new LabRunner.Options(seconds, chosen, page, inProcess, STOCK_OF_EACH, command), progress);
         }
         PrintWriter table = line.getOut();
-        if (run.circumstances().inProcess() && !inProcess) {
+        if (results.circumstances().inProcess() && !inProcess) {
             table.println("The members ran in one process. \"kv jepsen probe\" says what network namespaces need.");
             table.println();
         }
-        table.println(TerminalResultTable.of(run, terminal && System.console() != null));
+        table.println(TerminalResultTable.of(results, terminal && System.console() != null));
         table.println();
         table.println("page: " + page);
         table.flush();
-        return RunVerdict.of(run).passed() ? DONE : FAILED;
+        return RunVerdict.of(results).passed() ? DONE : FAILED;
     }
 }

@@ -16,19 +16,19 @@ import java.util.stream.IntStream;
 
 /** Renders a run as a self-contained HTML page. */
 final class LabPage {
-    private final LabResults run;
+    private final LabResults results;
     private final LabCharts charts;
     private final ChartCaptions captions;
     private final HtmlPage page = new HtmlPage("Lockstep lab: replication against synchronisation");
 
-    private LabPage(LabResults run) {
-        this.run = run;
-        this.charts = new LabCharts(run);
-        this.captions = new ChartCaptions(run);
+    private LabPage(LabResults results) {
+        this.results = results;
+        this.charts = new LabCharts(results);
+        this.captions = new ChartCaptions(results);
     }
 
-    static String of(LabResults run) {
-        return new LabPage(run).write();
+    static String of(LabResults results) {
+        return new LabPage(results).write();
     }
 
     private String write() {
@@ -53,15 +53,15 @@ final class LabPage {
     }
 
     private void notices() {
-        RunVerdict assessment = RunVerdict.of(run);
-        if (!assessment.violations().isEmpty()) {
-            page.notice("The cluster broke a guarantee: " + String.join("; ", assessment.violations()) + ".");
+        RunVerdict verdict = RunVerdict.of(results);
+        if (!verdict.violations().isEmpty()) {
+            page.notice("The cluster broke a guarantee: " + String.join("; ", verdict.violations()) + ".");
         }
-        if (!assessment.gaps().isEmpty()) {
-            page.notice("This run is incomplete. Not measured: " + String.join("; ", assessment.gaps()) + ".");
+        if (!verdict.gaps().isEmpty()) {
+            page.notice("This run is incomplete. Not measured: " + String.join("; ", verdict.gaps()) + ".");
         }
-        assessment.doubts().forEach(page::notice);
-        if (run.circumstances().inProcess()) {
+        verdict.doubts().forEach(page::notice);
+        if (results.circumstances().inProcess()) {
             page.notice("The three members ran in one process, which only simulates faults. As root and without"
                     + " --in-process, each member gets its own process and network namespace.");
         }
@@ -69,12 +69,12 @@ final class LabPage {
 
     private void tiles() {
         List<HtmlPage.Tile> tiles = new ArrayList<>();
-        ReadFigures stale = run.read(ConsistencyOrAckLevel.STALE);
-        if (run.hasMinority()) {
+        ReadFigures stale = results.read(ConsistencyOrAckLevel.STALE);
+        if (results.hasMinority()) {
             tiles.add(new HtmlPage.Tile(
                     NumberFormatter.percent(stale.minority()) + " / "
-                            + NumberFormatter.percent(
-                                    run.read(ConsistencyOrAckLevel.LINEARIZABLE).minority()),
+                            + NumberFormatter.percent(results.read(ConsistencyOrAckLevel.LINEARIZABLE)
+                                    .minority()),
                     "of stale / linearizable reads answered in the minority"));
         }
         stale.stalestProven()
@@ -82,21 +82,22 @@ final class LabPage {
                         NumberFormatter.millis(stalest.x()),
                         "true staleness of the stalest proven read; it proved "
                                 + NumberFormatter.millis(stalest.y()))));
-        if (run.proof().compared() > 0) {
+        if (results.proof().compared() > 0) {
             tiles.add(new HtmlPage.Tile(
-                    NumberFormatter.count(run.proof().violations()) + " of "
-                            + NumberFormatter.count(run.proof().compared()),
+                    NumberFormatter.count(results.proof().violations()) + " of "
+                            + NumberFormatter.count(results.proof().compared()),
                     "answers were staler than they had proven"));
         }
         tiles.add(new HtmlPage.Tile(
                 ConsistencyOrAckLevel.writes().stream()
-                        .map(level -> NumberFormatter.count(run.write(level).lost()))
+                        .map(level -> NumberFormatter.count(results.write(level).lost()))
                         .collect(Collectors.joining(" / ")),
                 "acknowledged writes lost: accepted / quorum / all"));
-        if (run.hasShop()) {
+        if (results.hasShop()) {
             tiles.add(new HtmlPage.Tile(
-                    NumberFormatter.count(run.shop().staleReads().oversold()) + " / "
-                            + NumberFormatter.count(run.shop().transactions().oversold()),
+                    NumberFormatter.count(results.shop().staleReads().oversold()) + " / "
+                            + NumberFormatter.count(
+                                    results.shop().transactions().oversold()),
                     "items oversold by stale reads / by transactions"));
         }
         page.tiles(tiles);
@@ -107,8 +108,8 @@ final class LabPage {
                 "What to choose",
                 "Keep the defaults unless a row describes your case. If a write depends on what you read, use a"
                         + " transaction, whatever the level of the read. The last three columns are from this run.");
-        page.texts("Reads", PageExplanations.choices(run, ConsistencyOrAckLevel.reads()));
-        page.texts("Writes", PageExplanations.choices(run, ConsistencyOrAckLevel.writes()));
+        page.texts("Reads", PageExplanations.choices(results, ConsistencyOrAckLevel.reads()));
+        page.texts("Writes", PageExplanations.choices(results, ConsistencyOrAckLevel.writes()));
         page.terms(PageExplanations.TERMS);
     }
 
@@ -119,7 +120,7 @@ final class LabPage {
                         + " times a second at each level. A call fails if it is refused or takes more than a second.");
         IntStream.rangeClosed(1, LabCluster.NODES)
                 .boxed()
-                .sorted(Comparator.comparing(node -> node != run.cutOffNode()))
+                .sorted(Comparator.comparing(node -> node != results.cutOffNode()))
                 .forEach(node -> page.figure(charts.answers(node), captions.member(node)));
         captions.standstill().ifPresent(page::paragraph);
     }
@@ -147,7 +148,7 @@ final class LabPage {
     }
 
     private void writes() {
-        if (run.writes().stream().allMatch(write -> write.lost() == LabResults.UNKNOWN)) {
+        if (results.writes().stream().allMatch(write -> write.lost() == LabResults.UNKNOWN)) {
             return;
         }
         page.section(
@@ -157,7 +158,7 @@ final class LabPage {
     }
 
     private void shop() {
-        if (run.hasShop()) {
+        if (results.hasShop()) {
             page.section(
                     "The shop", "After the workload, a shop sold the same stock twice: with and without transactions.");
             page.figure(charts.shop(), captions.shop());
@@ -179,9 +180,9 @@ final class LabPage {
                 "stalest, true",
                 "stalest, proven",
                 "promise broken"));
-        for (ReadFigures each : run.reads()) {
+        for (ReadFigures each : results.reads()) {
             reads.add(List.of(
-                    each.setting().label(),
+                    each.level().label(),
                     ChartCaptions.of(each.all()),
                     NumberFormatter.percent(each.all()),
                     ChartCaptions.of(each.minority()),
@@ -207,9 +208,9 @@ final class LabPage {
                 "lost",
                 "failed, but stored",
                 "named a silent member"));
-        for (WriteFigures each : run.writes()) {
+        for (WriteFigures each : results.writes()) {
             writes.add(List.of(
-                    each.setting().label(),
+                    each.level().label(),
                     ChartCaptions.of(each.all()),
                     NumberFormatter.percent(each.all()),
                     ChartCaptions.of(each.minority()),
@@ -228,10 +229,10 @@ final class LabPage {
         page.section("How it was measured", "");
         page.list(PageExplanations.METHOD);
         Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("command", run.circumstances().command());
-        facts.putAll(run.circumstances().facts());
-        for (InjectedFault fault : run.faults()) {
-            Optional<ShadedBand> band = run.bands().stream()
+        facts.put("command", results.circumstances().command());
+        facts.putAll(results.circumstances().facts());
+        for (InjectedFault fault : results.faults()) {
+            Optional<ShadedBand> band = results.bands().stream()
                     .filter(each -> each.label().startsWith(fault.kind().label()))
                     .findFirst();
             band.ifPresent(each -> facts.put(

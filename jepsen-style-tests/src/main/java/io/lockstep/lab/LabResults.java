@@ -94,7 +94,7 @@ record LabResults(
      * @param broken answers that were staler than the setting allows, or than they claimed
      */
     record ReadFigures(
-            ConsistencyOrAckLevel setting,
+            ConsistencyOrAckLevel level,
             Share all,
             Share minority,
             Quantiles healthy,
@@ -115,7 +115,7 @@ record LabResults(
      * @param namedMissing acknowledgements that named a member which did not have the write
      */
     record WriteFigures(
-            ConsistencyOrAckLevel setting,
+            ConsistencyOrAckLevel level,
             Share all,
             Share minority,
             Quantiles healthy,
@@ -126,7 +126,7 @@ record LabResults(
             implements Figures {}
 
     /** The answered and the failed calls in each bin, for one member and one setting. */
-    record Answers(int node, ConsistencyOrAckLevel setting, List<Point> answered, List<Point> failed) {}
+    record Answers(int node, ConsistencyOrAckLevel level, List<Point> answered, List<Point> failed) {}
 
     record Latency(List<Point> median, List<Point> p99) {}
 
@@ -197,17 +197,11 @@ record LabResults(
     }
 
     ReadFigures read(ConsistencyOrAckLevel level) {
-        return reads.stream()
-                .filter(each -> each.setting() == level)
-                .findFirst()
-                .orElseThrow();
+        return reads.stream().filter(each -> each.level() == level).findFirst().orElseThrow();
     }
 
     WriteFigures write(ConsistencyOrAckLevel level) {
-        return writes.stream()
-                .filter(each -> each.setting() == level)
-                .findFirst()
-                .orElseThrow();
+        return writes.stream().filter(each -> each.level() == level).findFirst().orElseThrow();
     }
 
     Optional<InjectedFault> fault(InjectedFault.Kind kind) {

@@ -68,10 +68,10 @@ final class LabRunner {
                 metadata.missing("the shop", e);
             }
         }
-        LabResults run = SampleAnalyzer.of(observed, metadata.of(observed, began), shop);
-        Files.writeString(options.page(), LabPage.of(run));
+        LabResults results = SampleAnalyzer.of(observed, metadata.of(observed, began), shop);
+        Files.writeString(options.page(), LabPage.of(results));
         observed.writeCsv(folder.resolve(SAMPLES));
-        return run;
+        return results;
     }
 
     /** Returns why the members cannot run in network namespaces, or empty if they can. */

@@ -28,14 +28,14 @@ final class NamespaceLabCluster implements LabCluster {
     /** Starts the members without waiting until they are ready. */
     static NamespaceLabCluster start(Path logFolder) throws IOException {
         Cluster cluster = Cluster.start(new Cluster.Spec(LockstepServer.onClassPath(List.of()), NODES, logFolder));
-        NamespaceLabCluster stage = new NamespaceLabCluster(cluster, logFolder);
+        NamespaceLabCluster labCluster = new NamespaceLabCluster(cluster, logFolder);
         for (int node : cluster.nodes()) {
-            stage.channels.add(NettyChannelBuilder.forTarget(cluster.clientTarget(node))
+            labCluster.channels.add(NettyChannelBuilder.forTarget(cluster.clientTarget(node))
                     .usePlaintext()
                     .disableRetry()
                     .build());
         }
-        return stage;
+        return labCluster;
     }
 
     @Override

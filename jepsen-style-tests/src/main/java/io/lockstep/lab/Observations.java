@@ -45,7 +45,7 @@ record Observations(
                 out.write(String.format(
                         Locale.ROOT,
                         "%s,n%d,%d,%.6f,%.6f,%s,%d,%d,%s,%s,%d%n",
-                        sample.setting().id(),
+                        sample.level().id(),
                         sample.node(),
                         sample.sequence(),
                         seconds(sample.sentNanos()),

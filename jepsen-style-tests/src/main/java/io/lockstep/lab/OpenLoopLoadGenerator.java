@@ -52,7 +52,7 @@ final class OpenLoopLoadGenerator implements AutoCloseable {
     private long latestNanos;
 
     /** The next call of one client, and when it is due. */
-    private record Turn(ConsistencyOrAckLevel setting, int node, int sequence, long dueNanos) {}
+    private record Turn(ConsistencyOrAckLevel level, int node, int sequence, long dueNanos) {}
 
     private OpenLoopLoadGenerator(LabCluster labCluster, long seed) {
         this.labCluster = labCluster;
@@ -61,9 +61,9 @@ final class OpenLoopLoadGenerator implements AutoCloseable {
     }
 
     static OpenLoopLoadGenerator start(LabCluster labCluster, long seed) {
-        OpenLoopLoadGenerator traffic = new OpenLoopLoadGenerator(labCluster, seed);
-        traffic.thread.start();
-        return traffic;
+        OpenLoopLoadGenerator load = new OpenLoopLoadGenerator(labCluster, seed);
+        load.thread.start();
+        return load;
     }
 
     private void send(long seed) {
@@ -91,13 +91,13 @@ final class OpenLoopLoadGenerator implements AutoCloseable {
                 reconnectNanos = turn.dueNanos();
             }
             send(turn);
-            turns.add(new Turn(turn.setting(), turn.node(), turn.sequence() + 1, turn.dueNanos() + periodNanos));
+            turns.add(new Turn(turn.level(), turn.node(), turn.sequence() + 1, turn.dueNanos() + periodNanos));
         }
     }
 
     private void send(Turn turn) {
         KVGrpc.KVStub stub = KVGrpc.newStub(labCluster.channel(turn.node())).withDeadlineAfter(DEADLINE);
-        switch (turn.setting()) {
+        switch (turn.level()) {
             case STALE -> read(stub, turn, range().setSerializable(true));
             case BOUNDED -> read(stub, turn, range().setMaxStalenessMillis(ConsistencyOrAckLevel.BOUND_MILLIS));
             case SESSION -> read(stub, turn, range().setMinRevision(written.get(turn.node() % LabCluster.NODES + 1)));
@@ -118,7 +118,7 @@ final class OpenLoopLoadGenerator implements AutoCloseable {
 
     private void write(KVGrpc.KVStub stub, Turn turn, Ack ack) {
         PutRequest request = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(CallSample.key(turn.setting(), turn.node(), turn.sequence())))
+                .setKey(ByteString.copyFromUtf8(CallSample.key(turn.level(), turn.node(), turn.sequence())))
                 .setValue(value)
                 .setAck(ack)
                 .build();
@@ -156,11 +156,11 @@ final class OpenLoopLoadGenerator implements AutoCloseable {
         /** @param header empty if the call has failed */
         private void note(long endedNanos, CallSample.Result result, ResponseHeader header) {
             boolean known = !header.hasRevisionKnown() || header.getRevisionKnown();
-            if (turn.setting() == ConsistencyOrAckLevel.QUORUM) {
+            if (turn.level() == ConsistencyOrAckLevel.QUORUM) {
                 written.accumulateAndGet(turn.node(), header.getRevision(), Math::max);
             }
             CallSample sample = new CallSample(
-                    turn.setting(),
+                    turn.level(),
                     turn.node(),
                     turn.sequence(),
                     asked,

@@ -46,7 +46,7 @@ final class PageExplanations {
     private PageExplanations() {}
 
     /** Returns a table with the use of each level and what it cost in this run. */
-    static List<List<String>> choices(LabResults run, List<ConsistencyOrAckLevel> settings) {
+    static List<List<String>> choices(LabResults results, List<ConsistencyOrAckLevel> settings) {
         List<List<String>> rows = new ArrayList<>();
         boolean reads = settings.get(0).isRead();
         rows.add(List.of(
@@ -61,11 +61,13 @@ final class PageExplanations {
                     level.label(),
                     use(level),
                     level.meaning(),
-                    unbroken(NumberFormatter.millis(run.figures(level).healthy().medianMillis())),
-                    unbroken(NumberFormatter.percent(run.figures(level).minority())),
+                    unbroken(NumberFormatter.millis(
+                            results.figures(level).healthy().medianMillis())),
+                    unbroken(NumberFormatter.percent(results.figures(level).minority())),
                     reads
-                            ? unbroken(NumberFormatter.millis(run.read(level).maxTrueMillis()))
-                            : NumberFormatter.count(run.write(level).lost())));
+                            ? unbroken(
+                                    NumberFormatter.millis(results.read(level).maxTrueMillis()))
+                            : NumberFormatter.count(results.write(level).lost())));
         }
         return rows;
     }

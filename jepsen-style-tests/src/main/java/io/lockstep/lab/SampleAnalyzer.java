@@ -42,7 +42,7 @@ final class SampleAnalyzer {
                         sample.sentNanos() >= observed.originNanos() && sample.sentNanos() < observed.endedNanos())
                 .toList();
         this.staleness = new TrueStaleness(observed.samples().stream()
-                .filter(sample -> !sample.setting().isRead() && sample.answered() && sample.revision() > 0)
+                .filter(sample -> !sample.level().isRead() && sample.answered() && sample.revision() > 0)
                 .map(write -> new TrueStaleness.Write(write.revision(), write.endedNanos())));
         this.seconds = observed.seconds(observed.endedNanos());
         this.binSeconds = seconds / BINS;
@@ -107,7 +107,7 @@ final class SampleAnalyzer {
     }
 
     private List<CallSample> of(ConsistencyOrAckLevel level) {
-        return samples.stream().filter(sample -> sample.setting() == level).toList();
+        return samples.stream().filter(sample -> sample.level() == level).toList();
     }
 
     private LabResults.ReadFigures reads(ConsistencyOrAckLevel level) {
@@ -142,7 +142,7 @@ final class SampleAnalyzer {
         long trueNanos = trueNanos(read);
         boolean staler = read.provenMillis() != CallSample.UNPROVEN && trueNanos > nanos(read.provenMillis());
         return staler
-                || switch (read.setting()) {
+                || switch (read.level()) {
                     case LINEARIZABLE -> trueNanos > 0;
                     case BOUNDED -> trueNanos > nanos(ConsistencyOrAckLevel.BOUND_MILLIS);
                     case SESSION -> read.revision() < read.askedRevision();
@@ -295,7 +295,7 @@ final class SampleAnalyzer {
         double stalestUnprovenMillis = 0;
         double smallestMarginMillis = Double.MAX_VALUE;
         for (CallSample read : samples) {
-            if (!read.setting().isRead() || !read.answered()) {
+            if (!read.level().isRead() || !read.answered()) {
                 continue;
             }
             if (read.provenMillis() == CallSample.UNPROVEN) {
@@ -307,7 +307,7 @@ final class SampleAnalyzer {
             compared++;
             violations += trueNanos > nanos(read.provenMillis()) ? 1 : 0;
             smallestMarginMillis = Math.min(smallestMarginMillis, read.provenMillis() - trueNanos / 1e6);
-            pairs.computeIfAbsent(read.setting(), none -> new ArrayList<>())
+            pairs.computeIfAbsent(read.level(), none -> new ArrayList<>())
                     .add(new Point(trueNanos / 1e6, read.provenMillis()));
         }
         return new LabResults.Proof(

@@ -18,18 +18,18 @@ final class TerminalResultTable {
     }
 
     /** Returns the table, without a final line break. */
-    static String of(LabResults run, boolean colour) {
-        return new TerminalResultTable(colour).write(run);
+    static String of(LabResults results, boolean colour) {
+        return new TerminalResultTable(colour).write(results);
     }
 
-    private String write(LabResults run) {
+    private String write(LabResults results) {
         String reads = "%-16s %16s %7s %15s %9s %9s %10s %10s %7s";
         head(String.format(
                 reads, "READS", "ANSWERED", "", "IN MINORITY", "MEDIAN", "P99", "TRUE <=", "PROVEN <=", "BROKEN"));
-        for (ReadFigures each : run.reads()) {
+        for (ReadFigures each : results.reads()) {
             lines.add(String.format(
                     reads,
-                    each.setting().label(),
+                    each.level().label(),
                     ChartCaptions.of(each.all()),
                     NumberFormatter.percent(each.all()),
                     ChartCaptions.of(each.minority()),
@@ -43,10 +43,10 @@ final class TerminalResultTable {
         lines.add("");
         head(String.format(
                 writes, "WRITES", "ACKNOWLEDGED", "", "IN MINORITY", "MEDIAN", "P99", "LOST", "NAMED A MISSING"));
-        for (WriteFigures each : run.writes()) {
+        for (WriteFigures each : results.writes()) {
             lines.add(String.format(
                     writes,
-                    each.setting().label(),
+                    each.level().label(),
                     ChartCaptions.of(each.all()),
                     NumberFormatter.percent(each.all()),
                     ChartCaptions.of(each.minority()),
@@ -56,16 +56,16 @@ final class TerminalResultTable {
                     NumberFormatter.count(each.namedMissing())));
         }
         lines.add("");
-        ChartCaptions captions = new ChartCaptions(run);
+        ChartCaptions captions = new ChartCaptions(results);
         lines.add("staleness: " + captions.proof());
         captions.standstill().ifPresent(pauses -> lines.add("elections: " + pauses));
-        if (run.hasShop()) {
+        if (results.hasShop()) {
             lines.add("shop: " + captions.shop());
         }
-        RunVerdict assessment = RunVerdict.of(run);
-        assessment.doubts().forEach(doubt -> lines.add("warning: " + doubt));
-        assessment.violations().forEach(violation -> lines.add("BROKEN GUARANTEE: " + violation));
-        assessment.gaps().forEach(gap -> lines.add("not measured: " + gap));
+        RunVerdict verdict = RunVerdict.of(results);
+        verdict.doubts().forEach(doubt -> lines.add("warning: " + doubt));
+        verdict.violations().forEach(violation -> lines.add("BROKEN GUARANTEE: " + violation));
+        verdict.gaps().forEach(gap -> lines.add("not measured: " + gap));
         return String.join(System.lineSeparator(), lines);
     }
 

@@ -35,21 +35,21 @@ final class LabPageTest {
         MachineRequirements.require(MachineCapability.HOSTS, MachineCapability.LINKS);
         Path page = folder.resolve("lab.html");
 
-        LabResults run = run(page, false);
+        LabResults results = run(page, false);
 
-        assertThat(run.circumstances().inProcess()).isFalse();
-        check(run, page);
+        assertThat(results.circumstances().inProcess()).isFalse();
+        check(results, page);
     }
 
     @Test
     void run_withoutHosts_saysSoAndDrawsAll() throws IOException, InterruptedException {
         Path page = folder.resolve("lab.html");
 
-        LabResults run = run(page, true);
+        LabResults results = run(page, true);
 
-        assertThat(run.circumstances().inProcess()).isTrue();
+        assertThat(results.circumstances().inProcess()).isTrue();
         assertThat(Files.readString(page)).contains("ran in one process");
-        check(run, page);
+        check(results, page);
     }
 
     private static LabResults run(Path page, boolean inProcess) throws IOException, InterruptedException {
@@ -58,44 +58,47 @@ final class LabPageTest {
                 new LabRunner.Options(SECONDS, 5, page, inProcess, STOCK_OF_EACH, "kv lab --seconds " + SECONDS);
         try (ProgressDisplay progress = new ProgressDisplay(
                 new PrintStream(told, true, StandardCharsets.UTF_8), false, Duration.ofSeconds(SECONDS))) {
-            LabResults run = LabRunner.run(options, progress);
+            LabResults results = LabRunner.run(options, progress);
             System.out.println(told.toString(StandardCharsets.UTF_8));
-            System.out.println(TerminalResultTable.of(run, false));
-            return run;
+            System.out.println(TerminalResultTable.of(results, false));
+            return results;
         }
     }
 
-    private static void check(LabResults run, Path page) throws IOException, InterruptedException {
-        checkFigures(run);
-        assertThat(RunVerdict.of(run).violations()).isEmpty();
+    private static void check(LabResults results, Path page) throws IOException, InterruptedException {
+        checkFigures(results);
+        assertThat(RunVerdict.of(results).violations()).isEmpty();
         var browser = HeadlessBrowser.find();
         Assumptions.assumeTrue(browser.isPresent(), "no chromium on the PATH: the page was not opened");
         assertThat(browser.orElseThrow().drawnCharts(page)).hasSize(CHARTS);
     }
 
-    private static void checkFigures(LabResults run) {
-        assertThat(run.faults())
+    private static void checkFigures(LabResults results) {
+        assertThat(results.faults())
                 .extracting(InjectedFault::kind)
                 .containsExactly(InjectedFault.Kind.PARTITION, InjectedFault.Kind.SLOW, InjectedFault.Kind.CRASH);
-        assertThat(run.proof().compared()).as("answers with a proven bound").isPositive();
-        assertThat(run.proof().violations()).as("answers staler than proven").isZero();
-        for (LabResults.ReadFigures read : run.reads()) {
+        assertThat(results.proof().compared()).as("answers with a proven bound").isPositive();
+        assertThat(results.proof().violations())
+                .as("answers staler than proven")
+                .isZero();
+        for (LabResults.ReadFigures read : results.reads()) {
             assertThat(read.broken()).as("promises broken: " + read).isZero();
             assertThat(read.all().answered()).as("answered: " + read).isPositive();
         }
-        assertThat(run.read(ConsistencyOrAckLevel.LINEARIZABLE).minority().answered())
+        assertThat(results.read(ConsistencyOrAckLevel.LINEARIZABLE).minority().answered())
                 .as("linearizable reads answered in the minority")
                 .isZero();
-        assertThat(run.read(ConsistencyOrAckLevel.STALE).minority().failed())
+        assertThat(results.read(ConsistencyOrAckLevel.STALE).minority().failed())
                 .as("stale reads that failed in the minority")
                 .isZero();
-        assertThat(run.write(ConsistencyOrAckLevel.QUORUM).lost())
+        assertThat(results.write(ConsistencyOrAckLevel.QUORUM).lost())
                 .as("quorum writes lost")
                 .isZero();
-        assertThat(run.write(ConsistencyOrAckLevel.ALL).lost())
+        assertThat(results.write(ConsistencyOrAckLevel.ALL).lost())
                 .as("writes on all members lost")
                 .isZero();
-        assertThat(run.shop().transactions().sold()).isEqualTo(run.shop().stock());
-        assertThat(run.shop().transactions().oversold()).isZero();
+        assertThat(results.shop().transactions().sold())
+                .isEqualTo(results.shop().stock());
+        assertThat(results.shop().transactions().oversold()).isZero();
     }
 }

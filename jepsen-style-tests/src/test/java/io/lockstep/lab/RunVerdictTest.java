@@ -63,7 +63,7 @@ final class RunVerdictTest {
 
     @Test
     void run_withoutAnswers_failsAndInventsNoFigures() {
-        samples.replaceAll(sample -> call(sample.setting(), 1, CallSample.Result.TIMED_OUT));
+        samples.replaceAll(sample -> call(sample.level(), 1, CallSample.Result.TIMED_OUT));
         assertThat(text())
                 .doesNotContain("0.0 ms", "NaN", "0 of 0", "none of them")
                 .contains("Only 0 %", "overloaded");

@@ -80,13 +80,13 @@ final class SampleAnalyzerTest {
         read(ConsistencyOrAckLevel.STALE, 1, 500, 7, 400);
         read(ConsistencyOrAckLevel.STALE, 1, 500, 7, 399);
         read(ConsistencyOrAckLevel.STALE, 1, 500, 7, CallSample.UNPROVEN);
-        LabResults run = run();
-        assertThat(run.proof().compared()).isEqualTo(2);
-        assertThat(run.proof().violations()).isEqualTo(1);
-        assertThat(run.proof().unproven()).isEqualTo(1);
-        assertThat(run.read(ConsistencyOrAckLevel.STALE).broken()).isEqualTo(1);
-        assertThat(run.read(ConsistencyOrAckLevel.STALE).stalestProven()).contains(new Point(400, 400));
-        assertThat(LabPage.of(run)).contains("1 of them were STALER than they had proven");
+        LabResults results = run();
+        assertThat(results.proof().compared()).isEqualTo(2);
+        assertThat(results.proof().violations()).isEqualTo(1);
+        assertThat(results.proof().unproven()).isEqualTo(1);
+        assertThat(results.read(ConsistencyOrAckLevel.STALE).broken()).isEqualTo(1);
+        assertThat(results.read(ConsistencyOrAckLevel.STALE).stalestProven()).contains(new Point(400, 400));
+        assertThat(LabPage.of(results)).contains("1 of them were STALER than they had proven");
     }
 
     @Test
@@ -107,10 +107,10 @@ final class SampleAnalyzerTest {
                 CallSample.UNPROVEN,
                 ReadPath.READ_PATH_MIN_REVISION,
                 0));
-        LabResults run = run();
-        assertThat(run.read(ConsistencyOrAckLevel.LINEARIZABLE).broken()).isEqualTo(1);
-        assertThat(run.read(ConsistencyOrAckLevel.BOUNDED).broken()).isEqualTo(1);
-        assertThat(run.read(ConsistencyOrAckLevel.SESSION).broken()).isEqualTo(1);
+        LabResults results = run();
+        assertThat(results.read(ConsistencyOrAckLevel.LINEARIZABLE).broken()).isEqualTo(1);
+        assertThat(results.read(ConsistencyOrAckLevel.BOUNDED).broken()).isEqualTo(1);
+        assertThat(results.read(ConsistencyOrAckLevel.SESSION).broken()).isEqualTo(1);
     }
 
     @Test
@@ -130,12 +130,12 @@ final class SampleAnalyzerTest {
                 CallSample.UNPROVEN,
                 ReadPath.READ_PATH_UNSET,
                 0));
-        LabResults run = run(Map.of(
+        LabResults results = run(Map.of(
                 ConsistencyOrAckLevel.ACCEPTED, Set.of("lab/accepted/2/1"),
                 ConsistencyOrAckLevel.QUORUM, Set.of("lab/quorum/2/0", "lab/quorum/2/1")));
-        assertThat(run.write(ConsistencyOrAckLevel.ACCEPTED).lost()).isEqualTo(1);
-        assertThat(run.write(ConsistencyOrAckLevel.QUORUM).lost()).isZero();
-        assertThat(run.write(ConsistencyOrAckLevel.QUORUM).unacknowledgedFound())
+        assertThat(results.write(ConsistencyOrAckLevel.ACCEPTED).lost()).isEqualTo(1);
+        assertThat(results.write(ConsistencyOrAckLevel.QUORUM).lost()).isZero();
+        assertThat(results.write(ConsistencyOrAckLevel.QUORUM).unacknowledgedFound())
                 .isEqualTo(1);
     }
 
@@ -145,9 +145,9 @@ final class SampleAnalyzerTest {
         read(ConsistencyOrAckLevel.STALE, 1, 2_200, 7, 0);
         read(ConsistencyOrAckLevel.STALE, 2, 2_200, 7, 0); // another member
         read(ConsistencyOrAckLevel.STALE, 1, 5_100, 7, 0); // its deadline is after the end of the partition
-        LabResults run = run();
-        assertThat(run.cutOffNode()).isEqualTo(1);
-        assertThat(run.read(ConsistencyOrAckLevel.STALE).minority()).isEqualTo(new LabResults.Share(1, 1));
+        LabResults results = run();
+        assertThat(results.cutOffNode()).isEqualTo(1);
+        assertThat(results.read(ConsistencyOrAckLevel.STALE).minority()).isEqualTo(new LabResults.Share(1, 1));
     }
 
     @Test
@@ -164,9 +164,9 @@ final class SampleAnalyzerTest {
                 10,
                 ReadPath.READ_PATH_STALE,
                 0));
-        LabResults run = run();
-        assertThat(run.read(ConsistencyOrAckLevel.STALE).all()).isEqualTo(new LabResults.Share(1, 0));
-        assertThat(run.proof().compared()).isEqualTo(1);
+        LabResults results = run();
+        assertThat(results.read(ConsistencyOrAckLevel.STALE).all()).isEqualTo(new LabResults.Share(1, 0));
+        assertThat(results.proof().compared()).isEqualTo(1);
     }
 
     @Test

@@ -230,7 +230,7 @@ public final class AsyncKeyspace {
         CounterAddBatcher.CounterLocation location =
                 new CounterAddBatcher.CounterLocation(backend.prefix().addTo(ByteString.copyFromUtf8(key)), key, null);
         return delivery.of(
-                parts.additions().add(parts.once(), location, addition, NumberedWriteRouter.Need.NUMBERS), sum -> {
+                parts.addBatcher().add(parts.once(), location, addition, NumberedWriteRouter.Need.NUMBERS), sum -> {
                     backend.observeRevision(sum.getHeader().getRevision());
                     return form.apply(sum);
                 });
@@ -283,7 +283,8 @@ public final class AsyncKeyspace {
      */
     public CompletableFuture<Watch> watch(
             WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
-        return delivery.of(stream(options, listener, ended).startedOrClosed(), Watch::new, ResumableWatch::close);
+        return delivery.of(
+                resumableWatch(options, listener, ended).startedOrClosed(), Watch::new, ResumableWatch::close);
     }
 
     /**
@@ -296,13 +297,14 @@ public final class AsyncKeyspace {
 
     Flow.Publisher<WatchEvent> events(WatchOptions options, boolean waits) {
         return new WatchPublisher(
-                (listener, ended) -> stream(options, listener, ended),
+                (listener, ended) -> resumableWatch(options, listener, ended),
                 caller.balancer(),
                 caller.listenerExecutor(),
                 waits);
     }
 
-    ResumableWatch stream(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
+    ResumableWatch resumableWatch(
+            WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
         Objects.requireNonNull(listener, "listener");
         Objects.requireNonNull(ended, "ended");
         Consumer<WatchEvent> noting = event -> {
@@ -317,15 +319,15 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#replica(String)}. */
     public CompletableFuture<Replica> replica(String prefix) {
-        return delivery.of(feed(prefix).start(), Replica::new, LocalReplicaUpdater::close);
+        return delivery.of(updater(prefix).start(), Replica::new, LocalReplicaUpdater::close);
     }
 
     /** See {@link Keyspace#replicaInBackground(String)}. */
     public Replica replicaInBackground(String prefix) {
-        return new Replica(feed(prefix).startInBackground());
+        return new Replica(updater(prefix).startInBackground());
     }
 
-    private LocalReplicaUpdater feed(String prefix) {
+    private LocalReplicaUpdater updater(String prefix) {
         KeyspaceBackend linearizable = PrefixedKeyspaceBackend.of(new DirectKeyspaceBackend(caller), backend.prefix());
         return new LocalReplicaUpdater(caller, linearizable, prefix);
     }
@@ -386,9 +388,9 @@ public final class AsyncKeyspace {
     CompletableFuture<Lock> take(AcquireRequest acquireRequest, Duration timeout) {
         return delivery.of(
                 acquireRequest.enter(caller, timeout),
-                place -> {
-                    backend.observeRevision(place.seen().revision());
-                    return new Lock(place, backend.prefix());
+                entry -> {
+                    backend.observeRevision(entry.seen().revision());
+                    return new Lock(entry, backend.prefix());
                 },
                 LockQueueEntry::leave);
     }

@@ -37,7 +37,7 @@ public final class Barrier {
     private @Nullable Party party;
 
     /** @param entered completes when the party enters */
-    private record Party(LockQueueEntry place, CompletableFuture<Barrier> entered) {
+    private record Party(LockQueueEntry entry, CompletableFuture<Barrier> entered) {
         boolean isInside() {
             return entered.isDone() && !entered.isCompletedExceptionally();
         }
@@ -68,7 +68,7 @@ public final class Barrier {
         } catch (ClientException failure) {
             // Wait until this party's key is deleted, so that the other parties don't count it twice if the caller
             // retries.
-            BlockingCallAdapter.awaitRelease(arrived.place().givenUp());
+            BlockingCallAdapter.awaitRelease(arrived.entry().givenUp());
             throw failure;
         } catch (CancellationException interrupted) {
             arrived.entered().cancel(false);
@@ -105,8 +105,8 @@ public final class Barrier {
                     "this party is already waiting at the barrier or has entered it: leave first, or use a"
                             + " separate Barrier for each party");
         }
-        LockQueueEntry place = new LockQueueEntry(caller, AcquireRequest.party(barrierRule, lease.kept()));
-        Party arrived = new Party(place, Futures.map(place.take(timeout), entered -> {
+        LockQueueEntry entry = new LockQueueEntry(caller, AcquireRequest.party(barrierRule, lease.kept()));
+        Party arrived = new Party(entry, Futures.map(entry.take(timeout), entered -> {
             saw.accept(entered.seen().revision());
             return this;
         }));
@@ -127,7 +127,7 @@ public final class Barrier {
     private void abandon() {
         Party was = outside();
         if (was != null) {
-            var unused = was.place().leave();
+            var unused = was.entry().leave();
         }
     }
 
@@ -146,8 +146,8 @@ public final class Barrier {
                     return this;
                 });
         CompletableFuture<Barrier> left = others.limitedTo(timeout);
-        long newest = BarrierRule.newestInside(was.place().seen());
-        was.place().leave().thenRun(() -> others.readQueue(newest + 1));
+        long newest = BarrierRule.newestInside(was.entry().seen());
+        was.entry().leave().thenRun(() -> others.readQueue(newest + 1));
         return left;
     }
 }

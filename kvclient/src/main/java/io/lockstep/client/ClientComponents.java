@@ -15,9 +15,9 @@ record ClientComponents(
         RpcCaller caller,
         LeaseKeepAliveLoop keepAliveLoop,
         ManagedLease managedLease,
-        InProcessMutexTable gates,
+        InProcessMutexTable mutexTable,
         IdempotencyLeaseProvider leaseProvider,
-        CounterAddBatcher additions) {
+        CounterAddBatcher addBatcher) {
     /**
      * @param leaseTtl the TTL of the lease that the client manages
      */
@@ -34,7 +34,7 @@ record ClientComponents(
 
     ClientComponents withTimeout(Duration timeout) {
         return new ClientComponents(
-                caller.withTimeout(timeout), keepAliveLoop, managedLease, gates, leaseProvider, additions);
+                caller.withTimeout(timeout), keepAliveLoop, managedLease, mutexTable, leaseProvider, addBatcher);
     }
 
     ExactlyOnceCaller once() {
@@ -42,7 +42,7 @@ record ClientComponents(
     }
 
     void close() {
-        gates.close();
+        mutexTable.close();
         BlockingCallAdapter.awaitRelease(managedLease.endUsers());
         keepAliveLoop.close(caller);
         caller.balancer().close();

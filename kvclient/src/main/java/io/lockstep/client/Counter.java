@@ -38,7 +38,7 @@ public final class Counter {
      * @throws UnknownOutcome if the cluster may have received the addition, and was then unreachable for minutes
      */
     public long add(long delta) {
-        AddResponse sum = BlockingCallAdapter.await(() -> parts.additions()
+        AddResponse sum = BlockingCallAdapter.await(() -> parts.addBatcher()
                 .add(
                         parts.once(),
                         location,

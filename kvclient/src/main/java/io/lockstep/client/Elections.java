@@ -49,7 +49,7 @@ public final class Elections {
             ResultDelivery delivery, ByteString name, AcquireRequest acquireRequest, Duration timeout) {
         return delivery.of(
                 acquireRequest.enter(caller, timeout),
-                place -> new Leadership(place, name, this),
+                entry -> new Leadership(entry, name, this),
                 LockQueueEntry::leave);
     }
 

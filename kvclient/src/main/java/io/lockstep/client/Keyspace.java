@@ -273,7 +273,7 @@ public final class Keyspace {
      *     not end a watch
      */
     public Watch watch(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
-        return new Watch(async().stream(options, listener, ended).awaitStart());
+        return new Watch(async().resumableWatch(options, listener, ended).awaitStart());
     }
 
     /**

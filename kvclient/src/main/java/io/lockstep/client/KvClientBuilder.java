@@ -212,15 +212,15 @@ public final class KvClientBuilder {
             GrpcChannelFactory channelFactory = new GrpcChannelFactory(eventLoop, callbacks.blocking(), keepAlive, tls);
             // The next client of this builder may have other endpoints, so each client logs in by itself.
             TokenAuthenticator own = authenticator == null ? null : authenticator.withoutToken();
-            List<EndpointChannel> slots = slots(channelFactory, own);
-            EndpointBalancer all = new EndpointBalancer(slots, channelFactory, eventLoop, limits, own);
+            List<EndpointChannel> endpointChannels = endpointChannels(channelFactory, own);
+            EndpointBalancer all = new EndpointBalancer(endpointChannels, channelFactory, eventLoop, limits, own);
             NumberedWriteRouter writers =
                     new NumberedWriteRouter(all, numberedWrites == null ? interceptors.isEmpty() : numberedWrites);
             RpcCaller caller =
                     new RpcCaller(new RetryingCall.ClientContext(all, retries, listener, writers), callbacks, timeout);
             return new KvClient(
                     ClientComponents.of(caller, leaseTtl),
-                    slots.stream().map(EndpointChannel::endpoint).toList(),
+                    endpointChannels.stream().map(EndpointChannel::endpoint).toList(),
                     sameIdentity()::sameIdentity);
         } catch (IllegalArgumentException badTls) {
             eventLoop.close();
@@ -251,7 +251,8 @@ public final class KvClientBuilder {
         return copy;
     }
 
-    private List<EndpointChannel> slots(GrpcChannelFactory channelFactory, @Nullable TokenAuthenticator own) {
+    private List<EndpointChannel> endpointChannels(
+            GrpcChannelFactory channelFactory, @Nullable TokenAuthenticator own) {
         List<ClientInterceptor> all = new ArrayList<>(interceptors);
         if (own != null) {
             all.add(own);

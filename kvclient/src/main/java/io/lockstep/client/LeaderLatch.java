@@ -80,8 +80,8 @@ public final class LeaderLatch implements AutoCloseable {
      * condition is never true. It works in the transactions of every keyspace.
      */
     public Compare leads() {
-        LockQueueEntry place = candidate.leading();
-        return place == null ? never : Compare.whole(place.held());
+        LockQueueEntry entry = candidate.leading();
+        return entry == null ? never : Compare.whole(entry.held());
     }
 
     /** Waits until this latch leads. Returns false after the timeout, or if the latch is stopped meanwhile. */

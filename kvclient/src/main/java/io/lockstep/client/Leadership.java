@@ -13,17 +13,17 @@ import java.util.concurrent.CompletableFuture;
  * {@link LeaderLatch}. Thread safe.
  */
 public final class Leadership implements AutoCloseable {
-    private final LockQueueEntry place;
+    private final LockQueueEntry entry;
     private final LeaderKey leader;
     private final Elections elections;
 
-    Leadership(LockQueueEntry place, ByteString name, Elections elections) {
-        this.place = place.guard();
+    Leadership(LockQueueEntry entry, ByteString name, Elections elections) {
+        this.entry = entry.guard();
         this.leader = LeaderKey.newBuilder()
                 .setName(name)
-                .setKey(place.key())
-                .setRev(place.created())
-                .setLease(place.lease().id())
+                .setKey(entry.key())
+                .setRev(entry.created())
+                .setLease(entry.lease().id())
                 .build();
         this.elections = elections;
     }
@@ -41,19 +41,19 @@ public final class Leadership implements AutoCloseable {
      * process's clock, and about a second after another client has deleted the key or revoked the lease.
      */
     public boolean isLeader() {
-        return place.isHeld();
+        return entry.isHeld();
     }
 
     /** Completes if the leadership is lost before it is closed. Callbacks run on a thread that they may block. */
     public CompletableFuture<Void> lost() {
-        return place.lostForUser();
+        return entry.lostForUser();
     }
 
     /**
      * Returns a condition that is true as long as this caller leads. It works in the transactions of every keyspace.
      */
     public Compare leads() {
-        return Compare.whole(place.held());
+        return Compare.whole(entry.held());
     }
 
     /**
@@ -74,6 +74,6 @@ public final class Leadership implements AutoCloseable {
     /** Resigns. Blocks for a few seconds at most; the client then keeps trying until the lease ends. */
     @Override
     public void close() {
-        BlockingCallAdapter.awaitRelease(place.leave());
+        BlockingCallAdapter.awaitRelease(entry.leave());
     }
 }

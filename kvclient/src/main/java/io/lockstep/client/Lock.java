@@ -12,17 +12,17 @@ import java.util.concurrent.CompletableFuture;
  * may use and close it.
  */
 public final class Lock implements AutoCloseable {
-    private final LockQueueEntry place;
+    private final LockQueueEntry entry;
     private final KeyPrefix prefix;
 
-    Lock(LockQueueEntry place, KeyPrefix prefix) {
-        this.place = place.guard();
+    Lock(LockQueueEntry entry, KeyPrefix prefix) {
+        this.entry = entry.guard();
         this.prefix = prefix;
     }
 
     /** Returns the key that exists as long as the lock is held, without the prefix of its {@link Keyspace}. */
     public ByteString key() {
-        return prefix.removeFrom(place.key());
+        return prefix.removeFrom(entry.key());
     }
 
     /**
@@ -31,7 +31,7 @@ public final class Lock implements AutoCloseable {
      * only because it has seen a higher one.
      */
     public long revision() {
-        return place.seen().revision();
+        return entry.seen().revision();
     }
 
     /**
@@ -39,22 +39,22 @@ public final class Lock implements AutoCloseable {
      * and about a second after another client has deleted the key or revoked the lease.
      */
     public boolean isHeld() {
-        return place.isHeld();
+        return entry.isHeld();
     }
 
     /** Completes if the lock is lost before it is closed. Callbacks run on a thread that they may block. */
     public CompletableFuture<Void> lost() {
-        return place.lostForUser();
+        return entry.lostForUser();
     }
 
     /** Returns a condition that is true as long as the lock is held. It works in the transactions of every keyspace. */
     public Compare held() {
-        return Compare.whole(place.held());
+        return Compare.whole(entry.held());
     }
 
     /** Releases the lock. Blocks for a few seconds at most; the client then keeps trying until the lease ends. */
     @Override
     public void close() {
-        BlockingCallAdapter.awaitRelease(place.leave());
+        BlockingCallAdapter.awaitRelease(entry.leave());
     }
 }

@@ -102,27 +102,27 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     private boolean acquire(Duration timeout, boolean interruptible) throws InterruptedException {
         BlockingCallAdapter.refuseEventLoop();
         long endNanos = System.nanoTime() + DurationClamp.nanos(timeout);
-        InProcessMutexTable.Gate own = parts.gates().ofThisThread(stored);
+        InProcessMutexTable.Gate own = parts.mutexTable().ofThisThread(stored);
         if (own != null) {
-            if (!own.place().isHeld()) {
-                throw new LockLost(name, own.place().whyLost());
+            if (!own.entry().isHeld()) {
+                throw new LockLost(name, own.entry().whyLost());
             }
             own.reenter();
             return true;
         }
-        InProcessMutexTable.Gate gate = parts.gates().pass(stored, DurationClamp.nanos(timeout), interruptible);
+        InProcessMutexTable.Gate gate = parts.mutexTable().pass(stored, DurationClamp.nanos(timeout), interruptible);
         if (gate == null) {
-            if (parts.gates().isClosed()) {
+            if (parts.mutexTable().isClosed()) {
                 throw parts.caller().closed();
             }
             confirmBusy();
             return false;
         }
         try {
-            LockQueueEntry place = claim(Duration.ofNanos(endNanos - System.nanoTime()), interruptible);
-            backend.observeRevision(place.seen().revision());
-            gate.hold(place);
-            warnIfAbandoned(place, Thread.currentThread());
+            LockQueueEntry entry = claim(Duration.ofNanos(endNanos - System.nanoTime()), interruptible);
+            backend.observeRevision(entry.seen().revision());
+            gate.hold(entry);
+            warnIfAbandoned(entry, Thread.currentThread());
             return true;
         } catch (Busy others) {
             return false;
@@ -134,10 +134,10 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     }
 
     /** The mutex stays held: a main thread may lock it for the whole process, and then end. */
-    private void warnIfAbandoned(LockQueueEntry place, Thread holder) {
-        place.whileHeld(() -> {
-            if (!holder.isAlive() && place.isHeld()) {
-                place.whileHeld(() -> {});
+    private void warnIfAbandoned(LockQueueEntry entry, Thread holder) {
+        entry.whileHeld(() -> {
+            if (!holder.isAlive() && entry.isHeld()) {
+                entry.whileHeld(() -> {});
                 ApiMisuseWarning.HOLDER_ENDED.report(() ->
                         "the thread \"" + holder.getName() + "\" has ended without unlocking" + " the mutex \"" + name
                                 + "\", which stays held until the client is closed: unlock it in a finally block");
@@ -150,7 +150,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      * waiting for the cluster. In that case nobody is known to hold the lock, so it must not be reported as busy.
      */
     private void confirmBusy() {
-        if (!parts.gates().isHeld(stored)) {
+        if (!parts.mutexTable().isHeld(stored)) {
             ByteString key = stored.concat(ByteString.copyFromUtf8("/"));
             var unused = BlockingCallAdapter.outcome(
                     parts.caller().range(GetOptions.DEFAULT.countOnly().toRequest(key)));
@@ -189,15 +189,15 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
             gate.exit();
             return;
         }
-        LockQueueEntry place = gate.place();
-        boolean held = place.isHeld();
-        CompletableFuture<Void> released = place.leave();
+        LockQueueEntry entry = gate.entry();
+        boolean held = entry.isHeld();
+        CompletableFuture<Void> released = entry.leave();
         gate.exit();
         if (held) {
             BlockingCallAdapter.awaitRelease(released);
         }
-        if (!held || place.wasDeleted()) {
-            throw new LockLost(name, place.whyLost());
+        if (!held || entry.wasDeleted()) {
+            throw new LockLost(name, entry.whyLost());
         }
     }
 
@@ -207,8 +207,8 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      * lease.
      */
     public boolean isHeld() {
-        InProcessMutexTable.Gate gate = parts.gates().ofThisThread(stored);
-        return gate != null && gate.place().isHeld();
+        InProcessMutexTable.Gate gate = parts.mutexTable().ofThisThread(stored);
+        return gate != null && gate.entry().isHeld();
     }
 
     /**
@@ -218,7 +218,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      * @throws IllegalMonitorStateException if this thread has not locked it
      */
     public Compare held() {
-        return Compare.whole(own().place().held());
+        return Compare.whole(own().entry().held());
     }
 
     /**
@@ -227,11 +227,11 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      * @throws IllegalMonitorStateException if this thread has not locked it
      */
     public long revision() {
-        return own().place().seen().revision();
+        return own().entry().seen().revision();
     }
 
     private InProcessMutexTable.Gate own() {
-        InProcessMutexTable.Gate gate = parts.gates().ofThisThread(stored);
+        InProcessMutexTable.Gate gate = parts.mutexTable().ofThisThread(stored);
         if (gate == null) {
             throw new IllegalMonitorStateException("this thread has not locked the mutex \"" + name + "\"");
         }

@@ -14,10 +14,10 @@ import java.util.function.Consumer;
  * <p>Thread safe. Each replica costs one small linearizable read a second, which proves its age.
  */
 public final class Replica implements AutoCloseable {
-    private final LocalReplicaUpdater feed;
+    private final LocalReplicaUpdater updater;
 
-    Replica(LocalReplicaUpdater feed) {
-        this.feed = feed;
+    Replica(LocalReplicaUpdater updater) {
+        this.updater = updater;
     }
 
     /**
@@ -39,12 +39,12 @@ public final class Replica implements AutoCloseable {
 
     /** Returns a key with its revisions and its lease. It is empty if the copy does not have the key. */
     public Optional<KeyValue> find(String key) {
-        return feed.find(key);
+        return updater.find(key);
     }
 
     /** Returns all keys in their order, as of one revision. */
     public List<KeyValue> list() {
-        return feed.list();
+        return updater.list();
     }
 
     /**
@@ -59,7 +59,7 @@ public final class Replica implements AutoCloseable {
      * for them, and its {@link #age} grows. A listener's exceptions go to the thread's uncaught exception handler.
      */
     public Registration onChange(Consumer<WatchEvent> listener) {
-        return feed.onChange(listener);
+        return updater.onChange(listener);
     }
 
     /**
@@ -84,12 +84,12 @@ public final class Replica implements AutoCloseable {
      * about a second or less while all is well, and {@link Long#MAX_VALUE} nanoseconds before the keys are loaded.
      */
     public Duration age() {
-        return feed.age();
+        return updater.age();
     }
 
     /** Returns the revision up to which the copy contains all changes. It is 0 before the keys are loaded. */
     public long revision() {
-        return feed.revision();
+        return updater.revision();
     }
 
     /**
@@ -98,18 +98,18 @@ public final class Replica implements AutoCloseable {
      * @return false if the timeout has passed, the replica was closed, or the thread was interrupted
      */
     public boolean awaitRevision(long revision, Duration timeout) {
-        return feed.awaitRevision(revision, timeout);
+        return updater.awaitRevision(revision, timeout);
     }
 
     /** Returns why the latest attempt to load or update the copy has failed. It is empty if that attempt succeeded. */
     public Optional<ClientException> failure() {
-        return feed.failure();
+        return updater.failure();
     }
 
     /** Stops the updates and the notifications. The copy can still be read. */
     @Override
     public void close() {
-        feed.close();
+        updater.close();
     }
 
     /** @deprecated use {@link #get(String)} */

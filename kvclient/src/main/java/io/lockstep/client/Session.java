@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Session {
     private final ClientComponents parts;
-    private final SessionKeyspaceBackend port;
+    private final SessionKeyspaceBackend backend;
 
     /**
      * The newest revision that a session has seen. Pass it to another session or process to continue there.
@@ -62,7 +62,7 @@ public final class Session {
 
     Session(ClientComponents parts) {
         this.parts = parts;
-        this.port = new SessionKeyspaceBackend(parts.caller());
+        this.backend = new SessionKeyspaceBackend(parts.caller());
     }
 
     /**
@@ -70,17 +70,17 @@ public final class Session {
      * reads also see all earlier writes.
      */
     public Keyspace keys() {
-        return new Keyspace(parts, port);
+        return new Keyspace(parts, backend);
     }
 
     /** Returns what this session has seen so far. */
     public Token token() {
-        return port.token();
+        return backend.token();
     }
 
     /** Makes later reads also see what another session had seen. */
     public void follow(Token other) {
-        port.follow(other);
+        backend.follow(other);
     }
 
     /** @deprecated use {@link #keys} */
@@ -98,7 +98,7 @@ public final class Session {
     /** @deprecated use {@link #keys} */
     @Deprecated(since = "0.3.0")
     public CompletableFuture<RangeResponse> get(ByteString key, GetOptions options) {
-        return parts.caller().forUser(port.range(options.toRequest(key)));
+        return parts.caller().forUser(backend.range(options.toRequest(key)));
     }
 
     /** @deprecated use {@link #keys} */
@@ -122,7 +122,7 @@ public final class Session {
     /** @deprecated use {@link #keys} */
     @Deprecated(since = "0.3.0")
     public CompletableFuture<PutResponse> put(ByteString key, ByteString value, PutOptions options) {
-        return parts.caller().forUser(port.put(options.toRequest(key, value)));
+        return parts.caller().forUser(backend.put(options.toRequest(key, value)));
     }
 
     /** @deprecated use {@link #keys} */
@@ -134,12 +134,12 @@ public final class Session {
     /** @deprecated use {@link #keys} */
     @Deprecated(since = "0.3.0")
     public CompletableFuture<DeleteRangeResponse> delete(KeyRange range) {
-        return parts.caller().forUser(port.delete(range.toDeletion()));
+        return parts.caller().forUser(backend.delete(range.toDeletion()));
     }
 
     /** @deprecated use {@link #keys} */
     @Deprecated(since = "0.3.0")
     public CompletableFuture<TxnResponse> commit(Txn txn) {
-        return parts.caller().forUser(port.txn(txn::toRequest));
+        return parts.caller().forUser(backend.txn(txn::toRequest));
     }
 }

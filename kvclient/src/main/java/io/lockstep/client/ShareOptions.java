@@ -102,7 +102,7 @@ public final class ShareOptions {
         return saver;
     }
 
-    ShareSetupRequest wish(ByteString prefix) {
+    ShareSetupRequest setupRequest(ByteString prefix) {
         return new ShareSetupRequest(
                 prefix,
                 rule == null ? null : rule.wire(),

@@ -58,7 +58,7 @@ public final class Shares {
      *     otherwise with an {@link UnknownOutcome}, which names the problem of a link that does not work
      */
     public CompletableFuture<SharedPrefix> share(String prefix, KvClient other, ShareOptions options) {
-        SharedPrefixSetup setup = new SharedPrefixSetup(options.wish(ByteString.copyFromUtf8(prefix)), entry());
+        SharedPrefixSetup setup = new SharedPrefixSetup(options.setupRequest(ByteString.copyFromUtf8(prefix)), entry());
         return caller.forUser(Futures.map(setup.connect(other.shares().entry(), options.saver()), SharedPrefix::of));
     }
 
@@ -69,7 +69,7 @@ public final class Shares {
      * restarts.
      */
     public CompletableFuture<SharedPrefix> change(String prefix, ShareOptions options) {
-        SharedPrefixSetup setup = new SharedPrefixSetup(options.wish(ByteString.copyFromUtf8(prefix)), entry());
+        SharedPrefixSetup setup = new SharedPrefixSetup(options.setupRequest(ByteString.copyFromUtf8(prefix)), entry());
         return caller.forUser(Futures.map(setup.changeSettings(), SharedPrefix::of));
     }
 

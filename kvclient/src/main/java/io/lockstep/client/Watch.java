@@ -7,10 +7,10 @@ import io.lockstep.client.internal.stream.ResumableWatch;
  * member. Only a compaction of changes that it has missed, a refusal and {@link #close} end it. Thread safe.
  */
 public final class Watch implements AutoCloseable {
-    private final ResumableWatch stream;
+    private final ResumableWatch watch;
 
-    Watch(ResumableWatch stream) {
-        this.stream = stream;
+    Watch(ResumableWatch watch) {
+        this.watch = watch;
     }
 
     /**
@@ -20,7 +20,7 @@ public final class Watch implements AutoCloseable {
      * start. If the server refuses the watch, it never starts.
      */
     public boolean isStarted() {
-        return stream.isStarted();
+        return watch.isStarted();
     }
 
     /**
@@ -29,12 +29,12 @@ public final class Watch implements AutoCloseable {
      * again.
      */
     public void askProgress() {
-        stream.askProgress();
+        watch.askProgress();
     }
 
     /** Stops the watch, without blocking. A notification that is already running is not interrupted. */
     @Override
     public void close() {
-        stream.close();
+        watch.close();
     }
 }

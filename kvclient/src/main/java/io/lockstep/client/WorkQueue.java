@@ -67,33 +67,33 @@ public final class WorkQueue {
 
     /** An item that a consumer has taken. */
     public final class Item {
-        private final ClaimedItem taken;
+        private final ClaimedItem claimed;
         private final ItemClaim itemClaim;
 
-        private Item(ClaimedItem taken) {
-            this.taken = taken;
-            this.itemClaim = taken.itemClaim();
+        private Item(ClaimedItem claimed) {
+            this.claimed = claimed;
+            this.itemClaim = claimed.itemClaim();
             backend.observeRevision(itemClaim.claimed());
         }
 
         /** Returns the value as text. */
         public String value() {
-            return ApiMisuseWarning.text(taken.value());
+            return ApiMisuseWarning.text(claimed.value());
         }
 
         /** Returns the value as bytes. */
         public ByteString bytes() {
-            return taken.value();
+            return claimed.value();
         }
 
         /** Returns the value as one of your own types. */
         public <V> V value(Codec<V> codec) {
-            return codec.decode(taken.value().toByteArray());
+            return codec.decode(claimed.value().toByteArray());
         }
 
         /** Returns which attempt this is, from 1. Attempts of consumers that have died count too. */
         public int attempt() {
-            return taken.attempt();
+            return claimed.attempt();
         }
 
         /**
@@ -101,7 +101,7 @@ public final class WorkQueue {
          * empty.
          */
         public Optional<Failure> failure() {
-            return taken.failure();
+            return claimed.failure();
         }
 
         /**
@@ -130,7 +130,7 @@ public final class WorkQueue {
          * @throws DefiniteFailure if this consumer no longer holds the item
          */
         public boolean done(Txn own) {
-            taken.noteUnfinished("item.done(txn) failed, and the handler returned normally");
+            claimed.noteUnfinished("item.done(txn) failed, and the handler returned normally");
             Txn stored = own.in(backend.prefix());
             TxnOutcome outcome =
                     write(idempotencyKey -> ExactlyOnceTxn.withAckOf(stored, finish(stored, idempotencyKey)));
@@ -140,10 +140,10 @@ public final class WorkQueue {
                         "this consumer no longer has the item: its lease has ended, or the item was finished or released");
             }
             if (!outcome.note().equals(DONE)) {
-                taken.noteUnfinished("a condition of item.done(txn) did not hold");
+                claimed.noteUnfinished("a condition of item.done(txn) did not hold");
                 return false;
             }
-            taken.noteFinished();
+            claimed.noteFinished();
             return true;
         }
 
@@ -160,7 +160,7 @@ public final class WorkQueue {
          * minutes.
          */
         public void release() {
-            release(WorkerOptions.DEFAULT.rules().delayAfter(attempt()));
+            release(WorkerOptions.DEFAULT.settings().delayAfter(attempt()));
         }
 
         /**
@@ -169,7 +169,7 @@ public final class WorkQueue {
          * background.
          */
         public void release(Duration delay) {
-            BlockingCallAdapter.awaitRelease(taken.release(WorkerSettings.checkDelay(delay)));
+            BlockingCallAdapter.awaitRelease(claimed.release(WorkerSettings.checkDelay(delay)));
         }
     }
 
@@ -285,7 +285,7 @@ public final class WorkQueue {
     public QueueWorker worker(WorkerOptions options, QueueWorker.Handler handler) {
         Objects.requireNonNull(handler, "handler");
         WorkerPool.Job job = new WorkerPool.Job(
-                source, parts.managedLease(), options.rules(), taken -> handler.handle(new Item(taken)));
+                source, parts.managedLease(), options.settings(), claimed -> handler.handle(new Item(claimed)));
         return new QueueWorker(new WorkerPool(keys.name(), job));
     }
 

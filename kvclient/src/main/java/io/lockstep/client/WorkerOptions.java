@@ -11,16 +11,16 @@ public final class WorkerOptions {
     public static final WorkerOptions DEFAULT = new WorkerOptions(
             new WorkerSettings(1, 10, Duration.ofSeconds(1), Duration.ofMinutes(5), Duration.ofSeconds(10)));
 
-    private final WorkerSettings rules;
+    private final WorkerSettings settings;
 
-    private WorkerOptions(WorkerSettings rules) {
-        this.rules = rules;
+    private WorkerOptions(WorkerSettings settings) {
+        this.settings = settings;
     }
 
     /** Sets how many items are handled at the same time, from 1 to 1,000. Each has a thread of its own. */
     public WorkerOptions threads(int threads) {
         return new WorkerOptions(new WorkerSettings(
-                threads, rules.attempts(), rules.firstDelay(), rules.maxDelay(), rules.stopTimeout()));
+                threads, settings.attempts(), settings.firstDelay(), settings.maxDelay(), settings.stopTimeout()));
     }
 
     /**
@@ -29,7 +29,7 @@ public final class WorkerOptions {
      */
     public WorkerOptions attempts(int attempts) {
         return new WorkerOptions(new WorkerSettings(
-                rules.threads(), attempts, rules.firstDelay(), rules.maxDelay(), rules.stopTimeout()));
+                settings.threads(), attempts, settings.firstDelay(), settings.maxDelay(), settings.stopTimeout()));
     }
 
     /**
@@ -39,16 +39,16 @@ public final class WorkerOptions {
      */
     public WorkerOptions delays(Duration first, Duration longest) {
         return new WorkerOptions(
-                new WorkerSettings(rules.threads(), rules.attempts(), first, longest, rules.stopTimeout()));
+                new WorkerSettings(settings.threads(), settings.attempts(), first, longest, settings.stopTimeout()));
     }
 
     /** Sets how long {@link QueueWorker#stop} waits for running handlers before it interrupts them. */
     public WorkerOptions stopTimeout(Duration timeout) {
-        return new WorkerOptions(
-                new WorkerSettings(rules.threads(), rules.attempts(), rules.firstDelay(), rules.maxDelay(), timeout));
+        return new WorkerOptions(new WorkerSettings(
+                settings.threads(), settings.attempts(), settings.firstDelay(), settings.maxDelay(), timeout));
     }
 
-    WorkerSettings rules() {
-        return rules;
+    WorkerSettings settings() {
+        return settings;
     }
 }

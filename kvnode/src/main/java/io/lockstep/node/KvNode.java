@@ -31,9 +31,9 @@ public final class KvNode implements AutoCloseable {
         return startBehind(new SimulatedPeerFaults(), config);
     }
 
-    static KvNode startBehind(SimulatedPeerFaults cut, NodeConfig config) {
+    static KvNode startBehind(SimulatedPeerFaults peerFaults, NodeConfig config) {
         LogAndCloseHandler fatal = new LogAndCloseHandler();
-        KvNode node = startBehind(cut, config, fatal);
+        KvNode node = startBehind(peerFaults, config, fatal);
         fatal.started(node);
         return node;
     }
@@ -50,10 +50,14 @@ public final class KvNode implements AutoCloseable {
         return startBehind(new SimulatedPeerFaults(), config, fatal);
     }
 
-    private static KvNode startBehind(SimulatedPeerFaults cut, NodeConfig config, FatalHandler fatal) {
+    private static KvNode startBehind(SimulatedPeerFaults peerFaults, NodeConfig config, FatalHandler fatal) {
         try {
             var host = new HostEnvironment(
-                    fatal::onFatal, KvNode::refuseLogLevel, cut, MaintenanceClock.SYSTEM, StartupCatchUpWait.NONE);
+                    fatal::onFatal,
+                    KvNode::refuseLogLevel,
+                    peerFaults,
+                    MaintenanceClock.SYSTEM,
+                    StartupCatchUpWait.NONE);
             return new KvNode(Node.start(config, host));
         } catch (Node.NotStarted e) {
             throw new NodeStartException(String.valueOf(e.getMessage()), Objects.requireNonNull(e.getCause()));

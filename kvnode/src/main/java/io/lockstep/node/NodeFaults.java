@@ -51,7 +51,7 @@ public final class NodeFaults {
      * cut are lost without an error. For a symmetric partition, cut those members off from this node too.
      */
     public void cutOff(Set<Long> memberIds) {
-        node.cut().from(memberIds);
+        node.peerFaults().from(memberIds);
     }
 
     /**
@@ -62,7 +62,7 @@ public final class NodeFaults {
      */
     public void delay(Map<Long, Duration> byMemberId) {
         byMemberId.values().forEach(LinkFaults::checkDelay);
-        node.cut().delay(byMemberId);
+        node.peerFaults().delay(byMemberId);
     }
 
     /**
@@ -70,7 +70,7 @@ public final class NodeFaults {
      * node's cuts and delays from its first message on.
      */
     public KvNode restart(NodeConfig config) {
-        return KvNode.startBehind(node.cut().forRestart(), config);
+        return KvNode.startBehind(node.peerFaults().forRestart(), config);
     }
 
     /**
@@ -79,7 +79,7 @@ public final class NodeFaults {
      * connections are closed. Blocks until the data directory is free.
      */
     public void crash() {
-        node.cut().fromAll();
+        node.peerFaults().fromAll();
         end();
         node.crash();
     }

@@ -164,8 +164,8 @@ public final class Comparison {
 
     /** Runs one load on an idle cluster of the etcd v3 API, and waits until the cluster is idle again. */
     public static Measured measure(LoopbackCluster cluster, LoadSpec load) throws IOException, InterruptedException {
-        try (LoadClient caller = new GrpcConnections(LoadSpec.Target.of(cluster.endpoints(), load.mostOutstanding()))) {
-            Measured measured = under(caller, cluster, load, () -> {});
+        try (LoadClient client = new GrpcConnections(LoadSpec.Target.of(cluster.endpoints(), load.mostOutstanding()))) {
+            Measured measured = under(client, cluster, load, () -> {});
             cluster.settle();
             return measured;
         }
@@ -175,8 +175,8 @@ public final class Comparison {
         LoopbackCluster cluster = side.cluster();
         List<String> endpoints =
                 followersOnly && side.system().hasFollowers() ? cluster.followers() : cluster.endpoints();
-        try (LoadClient caller = side.system().connectLean(endpoints)) {
-            return under(caller, cluster, load.reseeded(++runs), () -> compactAndSettle(side.system(), cluster));
+        try (LoadClient client = side.system().connectLean(endpoints)) {
+            return under(client, cluster, load.reseeded(++runs), () -> compactAndSettle(side.system(), cluster));
         }
     }
 
@@ -208,8 +208,8 @@ public final class Comparison {
         progress.accept("starting " + system.label());
         LoopbackCluster cluster = LoopbackCluster.start(system, folder);
         try {
-            try (LoadClient caller = system.connectLean(cluster.endpoints())) {
-                new LoadGenerator(caller).preload(loads);
+            try (LoadClient client = system.connectLean(cluster.endpoints())) {
+                new LoadGenerator(client).preload(loads);
             }
             compactAndSettle(system, cluster);
             return cluster;
@@ -220,11 +220,11 @@ public final class Comparison {
     }
 
     private static Measured under(
-            LoadClient caller, LoopbackCluster cluster, LoadSpec load, LoadGenerator.Work afterwards)
+            LoadClient client, LoopbackCluster cluster, LoadSpec load, LoadGenerator.Work afterwards)
             throws IOException, InterruptedException {
         ProcessUsage before = cluster.usage();
         JitCompilers compilers = JitCompilers.of(cluster.processes());
-        LoadResult result = new LoadGenerator(caller).run(load);
+        LoadResult result = new LoadGenerator(client).run(load);
         double seconds = load.warmupSeconds() + result.seconds();
         double compilerCores = JitCompilers.of(cluster.processes()).cpuSecondsSince(compilers) / seconds;
         long residentMiB = cluster.usage().residentMiB();

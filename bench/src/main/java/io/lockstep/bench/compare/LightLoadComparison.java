@@ -76,14 +76,14 @@ public record LightLoadComparison(LoadSpec lone, int pairs, int warmUpSeconds, P
         }
     }
 
-    private WarmUp warmUp(LightLoadTarget side) throws IOException, InterruptedException {
-        LoopbackCluster cluster = side.cluster();
+    private WarmUp warmUp(LightLoadTarget target) throws IOException, InterruptedException {
+        LoopbackCluster cluster = target.cluster();
         progress.accept("warming up " + cluster.label());
         Duration halfOfBurst = Duration.ofSeconds(WarmUp.BURST_SECONDS).dividedBy(2);
         int puts = 0;
         int seconds = 0;
         for (; seconds < warmUpSeconds && puts < WARM_UP_PUTS; seconds += WarmUp.BURST_SECONDS) {
-            puts += side.visit(lone, halfOfBurst).both().calls();
+            puts += target.visit(lone, halfOfBurst).both().calls();
         }
         if (puts < WARM_UP_PUTS) {
             progress.accept(
@@ -91,7 +91,7 @@ public record LightLoadComparison(LoadSpec lone, int pairs, int warmUpSeconds, P
         }
         WarmUp warmUp = WarmUp.begun("lone puts, " + cluster.label(), seconds)
                 .untilRested(
-                        warmUpSeconds, () -> WarmUp.round(cluster.processes(), () -> side.visit(lone, halfOfBurst)));
+                        warmUpSeconds, () -> WarmUp.round(cluster.processes(), () -> target.visit(lone, halfOfBurst)));
         progress.accept(warmUp.summary());
         cluster.settle();
         return warmUp;
@@ -101,10 +101,10 @@ public record LightLoadComparison(LoadSpec lone, int pairs, int warmUpSeconds, P
             throws IOException, InterruptedException {
         progress.accept("taking turns");
         List<LightLoadTarget> sides = List.of(ours, theirs);
-        var light = RoundResults.inTurn(pairs, sides, (side, pair) -> side.visit(light(), RATE_TURN));
+        var light = RoundResults.inTurn(pairs, sides, (target, pair) -> target.visit(light(), RATE_TURN));
         PairedRatio memory =
                 PairedRatio.once("memory of a member: MiB", ours.residentMiBOfAMember(), theirs.residentMiBOfAMember());
-        var alone = RoundResults.inTurn(pairs, sides, (side, pair) -> side.visit(lone, LONE_TURN));
+        var alone = RoundResults.inTurn(pairs, sides, (target, pair) -> target.visit(lone, LONE_TURN));
         ours.requireSameLeader();
         theirs.requireSameLeader();
         return List.of(

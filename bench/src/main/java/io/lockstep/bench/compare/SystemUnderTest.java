@@ -44,8 +44,8 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
 
     @Override
     default boolean answers(String endpoint) throws IOException {
-        try (LoadClient caller = connect(new LoadSpec.Target(List.of(endpoint), 1))) {
-            return caller.isServed();
+        try (LoadClient client = connect(new LoadSpec.Target(List.of(endpoint), 1))) {
+            return client.isServed();
         }
     }
 

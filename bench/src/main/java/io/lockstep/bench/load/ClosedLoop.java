@@ -18,7 +18,7 @@ final class ClosedLoop implements LoadLoop {
 
     private static final long STOP_TIMEOUT_SECONDS = 30;
 
-    private final LoadClient caller;
+    private final LoadClient loadClient;
     private final List<Client> clients = new ArrayList<>();
     private final CountDownLatch running;
     private final ScheduledExecutorService pauses =
@@ -29,10 +29,10 @@ final class ClosedLoop implements LoadLoop {
 
     private volatile boolean stopping;
 
-    ClosedLoop(LoadClient caller, List<OperationSource> sources) {
-        this.caller = caller;
+    ClosedLoop(LoadClient loadClient, List<OperationSource> sources) {
+        this.loadClient = loadClient;
         for (int i = 0; i < sources.size(); i++) {
-            clients.add(new Client(sources.get(i), i % caller.connections()));
+            clients.add(new Client(sources.get(i), i % loadClient.connections()));
         }
         this.running = new CountDownLatch(sources.size());
     }
@@ -55,7 +55,7 @@ final class ClosedLoop implements LoadLoop {
         int takeConnection() {
             int taken = connection;
             int next = taken + clients.size();
-            connection = next < caller.connections() ? next : firstConnection;
+            connection = next < loadClient.connections() ? next : firstConnection;
             return taken;
         }
     }
@@ -78,7 +78,7 @@ final class ClosedLoop implements LoadLoop {
         Operation operation = client.source.next();
         MeasurementWindow begunIn = window;
         long begin = System.nanoTime();
-        caller.start(client.takeConnection(), operation, (response, status) -> {
+        loadClient.start(client.takeConnection(), operation, (response, status) -> {
             begunIn.record(System.nanoTime() - begin, status);
             completed(client, operation, response, status);
         });

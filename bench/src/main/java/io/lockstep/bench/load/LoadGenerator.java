@@ -23,12 +23,12 @@ public final class LoadGenerator {
     private static final int PRELOAD_RETRIES = 20;
     private static final List<String> BUSY = List.of(KvError.TOO_MANY_REQUESTS.text(), KvError.TIMEOUT.text());
 
-    private final LoadClient caller;
+    private final LoadClient client;
     /** Incremented by gRPC's threads, and read by the caller's thread. */
     private final AtomicInteger repeated = new AtomicInteger();
 
-    public LoadGenerator(LoadClient caller) {
-        this.caller = caller;
+    public LoadGenerator(LoadClient client) {
+        this.client = client;
     }
 
     /**
@@ -71,7 +71,7 @@ public final class LoadGenerator {
 
     /** Repeats an operation after a pause, if a busy server has refused it or has timed out. */
     private void startWithRetries(Operation operation, int retries, LoadClient.Completion completion) {
-        caller.start(operation, (response, status) -> {
+        client.start(operation, (response, status) -> {
             String text = String.valueOf(status.getDescription());
             if (retries > 0 && BUSY.stream().anyMatch(text::startsWith)) {
                 repeated.incrementAndGet();
@@ -116,8 +116,8 @@ public final class LoadGenerator {
 
     private Timed measure(LoadSpec spec, Work work) throws IOException, InterruptedException {
         LoadLoop loop = spec.ratePerSecond() == 0
-                ? new ClosedLoop(caller, OperationSource.of(spec, spec.clients()))
-                : new OpenLoop(caller, OperationSource.of(spec, 1).get(0), spec.ratePerSecond());
+                ? new ClosedLoop(client, OperationSource.of(spec, spec.clients()))
+                : new OpenLoop(client, OperationSource.of(spec, 1).get(0), spec.ratePerSecond());
         MeasurementWindow measured = new MeasurementWindow();
         loop.start();
         double seconds;
@@ -143,7 +143,7 @@ public final class LoadGenerator {
                 spec.mix().label(),
                 spec.ratePerSecond() == 0 ? spec.clients() : 0,
                 spec.ratePerSecond(),
-                caller.connections(),
+                client.connections(),
                 seconds,
                 latencies.getTotalCount(),
                 latencies.getTotalCount() / seconds,

@@ -14,7 +14,7 @@ final class OpenLoop implements LoadLoop {
 
     private static final long STOP_TIMEOUT_SECONDS = 30;
 
-    private final LoadClient caller;
+    private final LoadClient client;
     private final OperationSource source;
     private final Semaphore free = new Semaphore(MAX_OUTSTANDING);
     private final Pacer pacer;
@@ -33,8 +33,8 @@ final class OpenLoop implements LoadLoop {
         }
     }
 
-    OpenLoop(LoadClient caller, OperationSource source, int ratePerSecond) {
-        this.caller = caller;
+    OpenLoop(LoadClient client, OperationSource source, int ratePerSecond) {
+        this.client = client;
         this.source = source;
         this.pacer = new Pacer("bench-pacer", ratePerSecond, (number, dueNanos) -> send(dueNanos));
     }
@@ -53,7 +53,7 @@ final class OpenLoop implements LoadLoop {
         free.acquire();
         Operation operation = source.next();
         MeasurementWindow window = boundary.of(dueNanos);
-        caller.start(operation, (response, status) -> {
+        client.start(operation, (response, status) -> {
             window.record(System.nanoTime() - dueNanos, status);
             source.learn(operation, response);
             free.release();

@@ -19,9 +19,9 @@ public enum CpuCategory {
     LOCKSTEP("Lockstep"),
     OTHER("other");
 
-    private record Sign(Pattern pattern, CpuCategory purpose) {
-        Sign(String pattern, CpuCategory purpose) {
-            this(Pattern.compile(pattern), purpose);
+    private record Sign(Pattern pattern, CpuCategory category) {
+        Sign(String pattern, CpuCategory category) {
+            this(Pattern.compile(pattern), category);
         }
     }
 
@@ -61,7 +61,7 @@ public enum CpuCategory {
     static CpuCategory of(String stack) {
         for (Sign sign : SIGNS) {
             if (sign.pattern.matcher(stack).find()) {
-                return sign.purpose;
+                return sign.category;
             }
         }
         Matcher owner = LAST_OWNER.matcher(stack);

@@ -28,19 +28,19 @@ final class LeaseLoadTest {
     @Test
     void leases_keptAliveAndThenLeft_endOnlyThen() throws Exception {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1);
-                LeaseLoad crowd = new LeaseLoad(endpoints(cluster), LEASES, TTL_SECONDS)) {
-            crowd.grant();
+                LeaseLoad load = new LeaseLoad(endpoints(cluster), LEASES, TTL_SECONDS)) {
+            load.grant();
             // Four renewals of each lease take longer than its TTL.
-            await().atMost(Duration.ofSeconds(TIMEOUT_SECONDS)).until(() -> crowd.renewed() >= 4 * LEASES);
-            assertThat(crowd.expiries().count()).isZero();
-            assertThat(crowd.gone() + crowd.broken()).isZero();
-            assertThat(crowd.countEnded()).isZero();
+            await().atMost(Duration.ofSeconds(TIMEOUT_SECONDS)).until(() -> load.renewed() >= 4 * LEASES);
+            assertThat(load.expiries().count()).isZero();
+            assertThat(load.gone() + load.broken()).isZero();
+            assertThat(load.countEnded()).isZero();
 
-            crowd.stopRenewals();
-            crowd.expiries().await(LEASES, TIMEOUT_SECONDS);
+            load.stopRenewals();
+            load.expiries().await(LEASES, TIMEOUT_SECONDS);
 
-            assertThat(crowd.expiries().early()).isZero();
-            assertThat(crowd.countEnded()).isEqualTo(LEASES);
+            assertThat(load.expiries().early()).isZero();
+            assertThat(load.countEnded()).isEqualTo(LEASES);
         }
     }
 }

@@ -52,8 +52,8 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
         reads("update", in -> update(in.number("after")));
         reads("list", in -> new KeyBrowser(site(in), in.bytes("prefix")).list(in.bytes("from")));
         reads("search", in -> new KeyBrowser(site(in), in.bytes("prefix")).search(in.text("text"), in.bytes("from")));
-        PrefixUsageCounter space = new PrefixUsageCounter();
-        reads("space", in -> space.count(site(in), in.bytes("prefix")));
+        PrefixUsageCounter usageCounter = new PrefixUsageCounter();
+        reads("space", in -> usageCounter.count(site(in), in.bytes("prefix")));
         reads("key", in -> key(in).read());
         reads("history", in -> key(in).history(in.number("revision")));
         reads("leases", in -> LeaseTable.read(site(in), in.number("from")));
@@ -129,7 +129,7 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
     }
 
     private FaultButtonDispatcher faultButtons() {
-        return new FaultButtonDispatcher(monitor.picture(), faults);
+        return new FaultButtonDispatcher(monitor.view(), faults);
     }
 
     private KvClient site(RequestFields in) {

@@ -84,7 +84,7 @@ abstract sealed class MemberCommand extends ClientCommand {
         @Override
         public int run(KvClient client, OutputBuffer out) {
             MemberAddResponse answer = InterruptibleWait.await(client.cluster().add(texts(peerUrls), learner));
-            OutputBuffer added = console().text();
+            OutputBuffer added = console().buffer();
             members().added(added, answer, RawArgumentBytes.text(name), texts(peerUrls));
             tryPrint(added);
             if (output.format == Format.simple) {

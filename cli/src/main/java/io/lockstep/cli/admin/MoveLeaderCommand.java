@@ -49,7 +49,7 @@ final class MoveLeaderCommand extends ClientCommand {
 
     @Override
     public void check() {
-        output.printer().moved(console().text(), 0, 0, MoveLeaderResponse.getDefaultInstance());
+        output.printer().moved(console().buffer(), 0, 0, MoveLeaderResponse.getDefaultInstance());
     }
 
     /** A short name such as "b" is valid hexadecimal too, so names come first. */

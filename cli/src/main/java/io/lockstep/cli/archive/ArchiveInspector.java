@@ -102,8 +102,8 @@ record ArchiveInspector(String url, @Nullable String keyFile, Console console) {
             try (ScratchDirectory scratch = new ScratchDirectory(ScratchDirectory.standardParent(console), console)) {
                 RestorePlanner planner = archive.planner(scratch.path, listener);
                 planner.warnings().forEach(console::note);
-                planner.logCoverage().gaps(since.moment(), RestoreTarget.LATEST).forEach(console::note);
-                RestoreCoverage coverage = planner.coverage(since.moment());
+                planner.logCoverage().gaps(since.target(), RestoreTarget.LATEST).forEach(console::note);
+                RestoreCoverage coverage = planner.coverage(since.target());
                 List<String> faults = new ArrayList<>(coverage.holes(RestoreTarget.LATEST));
                 if (!since.equals(PointInTimeArgument.START)) {
                     faults.addAll(coverage.gaps());
@@ -119,7 +119,7 @@ record ArchiveInspector(String url, @Nullable String keyFile, Console console) {
                 }
                 refusalOfLatest(planner).map(ExceptionMessages::of).ifPresent(faults::add);
                 if (coverage.restorableRanges().isEmpty() && faults.isEmpty()) {
-                    faults.add("it has nothing since " + since.moment() + ": see the leader's log");
+                    faults.add("it has nothing since " + since.target() + ": see the leader's log");
                 }
                 long ageMillis = ageMillis(coverage.restorableRanges());
                 if (ageMillis > ArchiveLagWarning.MAX_LAG_MILLIS) {
@@ -135,17 +135,17 @@ record ArchiveInspector(String url, @Nullable String keyFile, Console console) {
     int log(PointInTimeArgument since, PointInTimeArgument until, @Nullable KeyRange keys, boolean json) {
         return ArchiveOpener.use(url, keyFile, console, (archive, listener) -> {
             AtomicBoolean isEmpty = new AtomicBoolean(true);
-            Consumer<AuditRecord> reader = request -> {
-                if (keys == null || request.touches(keys.key(), keys.end())) {
+            Consumer<AuditRecord> reader = auditRecord -> {
+                if (keys == null || auditRecord.touches(keys.key(), keys.end())) {
                     isEmpty.set(false);
-                    print(out -> new ArchivePrinter(json).request(out, request));
+                    print(out -> new ArchivePrinter(json).request(out, auditRecord));
                 }
             };
             try (ScratchDirectory scratch = since.revision() > 0 || until.revision() > 0
                     ? new ScratchDirectory(ScratchDirectory.standardParent(console), console)
                     : null) {
                 RestorePlanner planner = scratch == null ? archive.planner() : archive.planner(scratch.path, listener);
-                List<LogExcerpt> excerpts = planner.excerpts(since.moment(), until.moment(), console::note);
+                List<LogExcerpt> excerpts = planner.excerpts(since.target(), until.target(), console::note);
                 if (!since.equals(PointInTimeArgument.START)
                         && !excerpts.isEmpty()
                         && excerpts.get(0).afterIndex() < 0) {
@@ -165,12 +165,12 @@ record ArchiveInspector(String url, @Nullable String keyFile, Console console) {
         LogCoverage log = planner.logCoverage();
         if (isEmpty) {
             console.note("no such request was found in the archive: " + log.extent());
-        } else if (log.endsBefore(until.moment())) {
+        } else if (log.endsBefore(until.target())) {
             console.note("the archive ends earlier than --until: " + log.extent());
         }
-        List<String> faults = new ArrayList<>(planner.coverage(since.moment()).holes(until.moment()));
+        List<String> faults = new ArrayList<>(planner.coverage(since.target()).holes(until.target()));
         boolean hasSpan = !since.equals(PointInTimeArgument.START) || !until.equals(PointInTimeArgument.LATEST);
-        log.gaps(since.moment(), until.moment()).forEach(hasSpan ? faults::add : console::note);
+        log.gaps(since.target(), until.target()).forEach(hasSpan ? faults::add : console::note);
         return report(faults);
     }
 
@@ -187,10 +187,10 @@ record ArchiveInspector(String url, @Nullable String keyFile, Console console) {
     }
 
     private void print(Consumer<OutputBuffer> lines) {
-        OutputBuffer text = console.text();
-        lines.accept(text);
+        OutputBuffer out = console.buffer();
+        lines.accept(out);
         try {
-            text.writeTo(console.out());
+            out.writeTo(console.out());
         } catch (IOException closed) {
             throw new UncheckedIOException(closed);
         }

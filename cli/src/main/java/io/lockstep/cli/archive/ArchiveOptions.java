@@ -64,7 +64,7 @@ public final class ArchiveOptions {
     /** Returns the options as they can be typed again, on another machine and later. */
     public String asTyped() {
         return "--archive " + ShellQuoting.of(RawArgumentBytes.text(Objects.requireNonNull(url))) + " --at "
-                + at.moment()
+                + at.target()
                 + (run.isEmpty() ? "" : " --run " + ShellQuoting.of(run))
                 + (keyFile == null ? "" : " --archive-key-file " + ShellQuoting.of(RawArgumentBytes.text(keyFile)));
     }

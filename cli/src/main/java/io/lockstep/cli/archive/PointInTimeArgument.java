@@ -7,7 +7,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of an option such as {@code --at}: a time, a revision or "latest". Only {@link #moment} needs the server's
+ * The value of an option such as {@code --at}: a time, a revision or "latest". Only {@link #target} needs the server's
  * classes.
  *
  * @param revision 0 unless the option gave a revision
@@ -42,7 +42,7 @@ record PointInTimeArgument(@Nullable Instant time, long revision) {
                 : (other.revision > 0 && revision > other.revision);
     }
 
-    RestoreTarget moment() {
+    RestoreTarget target() {
         return time != null
                 ? RestoreTarget.time(time.toEpochMilli())
                 : revision > 0 ? RestoreTarget.revision(revision) : RestoreTarget.LATEST;

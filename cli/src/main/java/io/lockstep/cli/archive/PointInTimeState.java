@@ -38,16 +38,16 @@ public final class PointInTimeState implements Closeable {
         try {
             return ArchiveOpener.use(
                     Objects.requireNonNull(options.url), options.keyFile, console, (archive, listener) -> {
-                        RestoreTarget moment = options.at.moment();
+                        RestoreTarget target = options.at.target();
                         ReplayedState replay;
                         try {
-                            replay = archive.restore(moment, options.run, scratch.path, listener);
+                            replay = archive.restore(target, options.run, scratch.path, listener);
                         } catch (IOException refused) {
                             throw new IOException(
                                     ExceptionMessages.of(refused).replace(" --at ", " " + options.atOption + " "));
                         }
-                        String when = switch (moment.kind()) {
-                            case TIME -> "at " + moment + " ";
+                        String when = switch (target.kind()) {
+                            case TIME -> "at " + target + " ";
                             case LATEST -> "at " + TimestampFormat.of(replay.millis()) + " ";
                             case REVISION -> "";
                         };

@@ -93,31 +93,31 @@ public final class CertificateAuthority {
     }
 
     /** @throws IllegalArgumentException if a host is neither a name nor an IP address */
-    public CertificateWithKey sign(CertificateSubject holder, Duration validity) throws GeneralSecurityException {
+    public CertificateWithKey sign(CertificateSubject subject, Duration validity) throws GeneralSecurityException {
         KeyPair pair = newPair();
         try {
             X509Certificate issuer = own.certificate();
             JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
             X509v3CertificateBuilder builder = builder(
                             new JcaX509CertificateHolder(issuer).getSubject(),
-                            name(holder.commonName()),
+                            name(subject.commonName()),
                             pair.getPublic(),
                             validity,
                             new BigInteger(SERIAL_BITS, random))
                     .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
-                    .addExtension(Extension.extendedKeyUsage, false, purposes(holder.use()))
+                    .addExtension(Extension.extendedKeyUsage, false, purposes(subject.use()))
                     .addExtension(
                             Extension.subjectKeyIdentifier,
                             false,
                             identifiers.createSubjectKeyIdentifier(pair.getPublic()))
                     .addExtension(
                             Extension.authorityKeyIdentifier, false, identifiers.createAuthorityKeyIdentifier(issuer));
-            if (!holder.hosts().isEmpty()) {
+            if (!subject.hosts().isEmpty()) {
                 builder.addExtension(
                         Extension.subjectAlternativeName,
                         false,
-                        new GeneralNames(holder.hosts().stream()
+                        new GeneralNames(subject.hosts().stream()
                                 .map(CertificateAuthority::host)
                                 .toArray(GeneralName[]::new)));
             }

@@ -19,10 +19,10 @@ import java.util.Map;
  *
  * @param namesNext whether the option names the first revision after the point, as {@code --since} does
  */
-record AmbiguousTimeError(KvClient client, TimeOrRevision past, boolean namesNext) {
+record AmbiguousTimeError(KvClient client, TimeOrRevision point, boolean namesNext) {
     CommandFailed refusal(List<Candidate> candidates, Console console) {
         candidates.forEach(each -> console.note(line(each)));
-        return new CommandFailed("a leader's clock was wrong, so " + past.inWords()
+        return new CommandFailed("a leader's clock was wrong, so " + point.inWords()
                 + " matches several points in the history: run the command again with one of the options above, or with a"
                 + " revision between them");
     }
@@ -33,7 +33,7 @@ record AmbiguousTimeError(KvClient client, TimeOrRevision past, boolean namesNex
         Map<Long, String> changes = changes(last == 0 ? next : last, Math.max(last, next));
         String option = last == 0 && !namesNext
                 ? "(compacted)"
-                : past.option() + " " + (namesNext ? Math.max(last + 1, next) : last);
+                : point.option() + " " + (namesNext ? Math.max(last + 1, next) : last);
         return option + "  after " + (last == 0 ? "an unknown change" : inWords(last, candidate.getMillis(), changes))
                 + (next == 0 ? ", the newest" : ", before " + inWords(next, candidate.getNextMillis(), changes));
     }

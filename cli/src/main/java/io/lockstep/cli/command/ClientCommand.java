@@ -48,7 +48,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     private int ask(KvClient client) throws IOException {
-        OutputBuffer out = console.text();
+        OutputBuffer out = console.buffer();
         // A closed pipe ends a command silently, so it must not hide another failure.
         boolean hasFailed = true;
         try (ProgressIndicator unused = progress()) {
@@ -99,9 +99,9 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /** Prints the text immediately. A closed pipe ends the command silently, so it must have nothing left to change. */
-    public final void print(OutputBuffer text) {
+    public final void print(OutputBuffer out) {
         try {
-            text.writeTo(console.out());
+            out.writeTo(console.out());
         } catch (IOException closed) {
             throw new UncheckedIOException(closed);
         }
@@ -112,17 +112,17 @@ public abstract class ClientCommand implements Callable<Integer> {
      *
      * @param undone what the command leaves undone if it ends here
      */
-    public final void print(OutputBuffer text, String undone) {
-        if (!tryPrint(text)) {
+    public final void print(OutputBuffer out, String undone) {
+        if (!tryPrint(out)) {
             throw new CommandFailed(undone
                     + ": standard output is closed, or full; send it to a file, or to a program that reads all of it");
         }
     }
 
     /** Prints the text immediately, and returns false if standard output is closed or full. */
-    public final boolean tryPrint(OutputBuffer text) {
+    public final boolean tryPrint(OutputBuffer out) {
         try {
-            text.writeTo(console.out());
+            out.writeTo(console.out());
             return true;
         } catch (IOException closed) {
             return false;

@@ -116,7 +116,7 @@ public record Console(
     }
 
     /** Returns an empty buffer for the command's result. */
-    public OutputBuffer text() {
+    public OutputBuffer buffer() {
         return new OutputBuffer(terminal);
     }
 

@@ -18,13 +18,13 @@ public record TimeToRevisionLookup(KvClient client, Consistency consistency, Con
     private static final long CLOCK_ERROR_MILLIS = 5_000;
 
     /** @param otherwise what to do if the history does not have the time */
-    public long revisionAt(TimeOrRevision past, String otherwise) {
-        if (past.time() == null) {
-            return past.revision();
+    public long revisionAt(TimeOrRevision point, String otherwise) {
+        if (point.time() == null) {
+            return point.revision();
         }
-        long millis = past.time().toEpochMilli();
+        long millis = point.time().toEpochMilli();
         try {
-            long revision = lookUp(millis, new AmbiguousTimeError(client, past, false));
+            long revision = lookUp(millis, new AmbiguousTimeError(client, point, false));
             console.note("at " + TimestampFormat.of(millis) + " the store had revision " + revision);
             return revision;
         } catch (ClientException failed) {
@@ -36,12 +36,12 @@ public record TimeToRevisionLookup(KvClient client, Consistency consistency, Con
     }
 
     /** Returns the first revision from this point on, or 0 if the history does not reach back so far. */
-    public long firstSince(TimeOrRevision past) {
-        if (past.time() == null) {
-            return past.revision();
+    public long firstSince(TimeOrRevision point) {
+        if (point.time() == null) {
+            return point.revision();
         }
         try {
-            return lookUp(past.time().toEpochMilli() - 1, new AmbiguousTimeError(client, past, true)) + 1;
+            return lookUp(point.time().toEpochMilli() - 1, new AmbiguousTimeError(client, point, true)) + 1;
         } catch (ClientException failed) {
             if (failed.code() != Status.Code.OUT_OF_RANGE) {
                 throw failed;
@@ -54,7 +54,7 @@ public record TimeToRevisionLookup(KvClient client, Consistency consistency, Con
     private long lookUp(long millis, AmbiguousTimeError ambiguity) {
         long sentMillis = System.currentTimeMillis();
         RevisionAtResponse answer = ask(millis);
-        compareClocks(sentMillis, answer, ambiguity.past());
+        compareClocks(sentMillis, answer, ambiguity.point());
         if (answer.getPassedOverMillis() != 0) {
             console.note("a leader's clock was ahead, so times in the future, such as "
                     + TimestampFormat.of(answer.getPassedOverMillis()) + ", were ignored");
@@ -76,7 +76,7 @@ public record TimeToRevisionLookup(KvClient client, Consistency consistency, Con
      * Warns if this machine's clock and the cluster's differ; either may be the wrong one. Fails if the time is in the
      * past here but in the future for the cluster, since it then selects no revision.
      */
-    private void compareClocks(long sentMillis, RevisionAtResponse answer, TimeOrRevision past) {
+    private void compareClocks(long sentMillis, RevisionAtResponse answer, TimeOrRevision point) {
         long theirs = answer.getClusterMillis();
         long ours = System.currentTimeMillis();
         if (theirs == 0 || (theirs >= sentMillis - CLOCK_ERROR_MILLIS && theirs <= ours + CLOCK_ERROR_MILLIS)) {
@@ -84,11 +84,11 @@ public record TimeToRevisionLookup(KvClient client, Consistency consistency, Con
         }
         String clocks = "this machine's clock says " + TimestampFormat.of(ours) + ", but the cluster's "
                 + TimestampFormat.of(theirs);
-        long millis = Objects.requireNonNull(past.time()).toEpochMilli();
+        long millis = Objects.requireNonNull(point.time()).toEpochMilli();
         boolean isNewest = answer.getRevision() != 0 && answer.getNextMillis() == 0;
         if (isNewest && millis > theirs && millis < sentMillis - CLOCK_ERROR_MILLIS) {
-            throw new CommandFailed(clocks + ", where " + past.inWords()
-                    + " is in the future: correct the clock that is wrong, or give " + past.option()
+            throw new CommandFailed(clocks + ", where " + point.inWords()
+                    + " is in the future: correct the clock that is wrong, or give " + point.option()
                     + " a revision; the newest is " + answer.getRevision());
         }
         console.note(clocks + ": changes are stamped with the cluster's time");

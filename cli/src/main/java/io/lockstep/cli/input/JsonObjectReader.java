@@ -20,12 +20,12 @@ public final class JsonObjectReader {
 
     private static final int MAX_FIELDS = 100;
 
-    private final UnicodeFileReader text;
+    private final UnicodeFileReader reader;
     private int line = 1;
     private int charsLeft;
 
     public JsonObjectReader(InputStream file) {
-        this.text = new UnicodeFileReader(file);
+        this.reader = new UnicodeFileReader(file);
     }
 
     /** Returns the current line number, counted from 1. */
@@ -34,16 +34,16 @@ public final class JsonObjectReader {
     }
 
     public boolean hasNext() {
-        for (int c = text.peek(); c != UnicodeFileReader.END; c = text.peek()) {
+        for (int c = reader.peek(); c != UnicodeFileReader.END; c = reader.peek()) {
             if (BLANK.indexOf(c) < 0) {
                 return true;
             }
-            text.advance();
+            reader.advance();
             if (c == '\n' || c == '\r') {
                 line++;
             }
-            if (c == '\r' && text.peek() == '\n') {
-                text.advance();
+            if (c == '\r' && reader.peek() == '\n') {
+                reader.advance();
             }
         }
         return false;
@@ -70,7 +70,7 @@ public final class JsonObjectReader {
     }
 
     private String word() {
-        String found = text.ahead(QUOTED_CHARS);
+        String found = reader.ahead(QUOTED_CHARS);
         StringBuilder word = new StringBuilder();
         while (Character.isLetterOrDigit(peek()) || "+-.".indexOf(peek()) >= 0) {
             word.append(take());
@@ -96,13 +96,13 @@ public final class JsonObjectReader {
     private char escaped() {
         int known = "\"\\/bfnrt".indexOf(peek());
         if (known >= 0) {
-            text.advance();
+            reader.advance();
             return "\"\\/\b\f\n\r\t".charAt(known);
         }
         if (peek() != 'u') {
             throw unexpected("an escape such as \\n or \\\\");
         }
-        text.advance();
+        reader.advance();
         int code = 0;
         for (int i = 0; i < 4; i++) {
             if (!HexFormat.isHexDigit(peek())) {
@@ -125,14 +125,14 @@ public final class JsonObjectReader {
         }
         boolean found = peek() == wanted;
         if (found) {
-            text.advance();
+            reader.advance();
         }
         return found;
     }
 
     private char take() {
         char c = peek();
-        text.advance();
+        reader.advance();
         if (--charsLeft < 0) {
             throw new IllegalArgumentException("the object is longer than " + (MAX_CHARS >> 20) + " MiB");
         }
@@ -140,7 +140,7 @@ public final class JsonObjectReader {
     }
 
     private char peek() {
-        int c = text.peek();
+        int c = reader.peek();
         if (c == UnicodeFileReader.END) {
             throw cutOff();
         }
@@ -152,7 +152,7 @@ public final class JsonObjectReader {
     }
 
     private IllegalArgumentException unexpected(String wanted) {
-        return unexpected(wanted, text.ahead(QUOTED_CHARS));
+        return unexpected(wanted, reader.ahead(QUOTED_CHARS));
     }
 
     private static IllegalArgumentException unexpected(String wanted, String found) {

@@ -88,7 +88,7 @@ final class DuCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, OutputBuffer out) {
-        PrefixUsagePrinter lines = new PrefixUsagePrinter(new LsAndHistoryPrinter(output.format, output.hex));
+        PrefixUsagePrinter printer = new PrefixUsagePrinter(new LsAndHistoryPrinter(output.format, output.hex));
         UsageTree tree = new UsageTree(
                 RawArgumentBytes.of(prefix),
                 new UsageTree.Shape(separator, depth, limit == 0 ? Integer.MAX_VALUE : limit));
@@ -109,7 +109,7 @@ final class DuCommand extends ClientCommand {
             throw ReadOptions.incomplete(
                     "count", failed, connection.logInUser(console()).isPresent());
         }
-        lines.print(out, tree.result());
+        printer.print(out, tree.result());
         if (keys.get() == 0) {
             new MissingPrefixFlagHint(client, console()).ofPrefix(prefix);
         }

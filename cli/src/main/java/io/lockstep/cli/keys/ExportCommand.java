@@ -129,11 +129,11 @@ final class ExportCommand extends ClientCommand {
         return CommandFailed.DONE;
     }
 
-    private void write(KvClient client, PagedKeyReader pages, long total, OutputStream stream) throws IOException {
+    private void write(KvClient client, PagedKeyReader reader, long total, OutputStream stream) throws IOException {
         try (ProgressIndicator progress = ProgressIndicator.of(console(), "exporting")) {
             long done = 0;
-            for (List<KeyValue> page = pages.next(); !page.isEmpty(); page = pages.next()) {
-                lines(client, page, pages.revision()).writeTo(stream);
+            for (List<KeyValue> page = reader.next(); !page.isEmpty(); page = reader.next()) {
+                lines(client, page, reader.revision()).writeTo(stream);
                 done += page.size();
                 progress.count(done, total, "keys");
             }
@@ -159,7 +159,7 @@ final class ExportCommand extends ClientCommand {
                         .distinct()
                         .toList(),
                 revision);
-        OutputBuffer lines = console().text();
+        OutputBuffer lines = console().buffer();
         for (KeyValue key : page) {
             // A lease that has ended since the exported revision has no TTL, so it is exported with a TTL of one
             // second.

@@ -122,7 +122,7 @@ final class GetCommand extends ClientCommand {
             description = "Print on standard error how stale the result may be, and how it was served.")
     boolean showStaleness;
 
-    private @Nullable TimeOrRevision past;
+    private @Nullable TimeOrRevision point;
 
     GetCommand(Console console) {
         super(console);
@@ -146,7 +146,7 @@ final class GetCommand extends ClientCommand {
         if (at != null && revision != 0) {
             throw CommandFailed.usage("--at and --rev both select a revision: choose one");
         }
-        past = at == null ? null : TimeOrRevision.of("--at", at);
+        point = at == null ? null : TimeOrRevision.of("--at", at);
         if (limit < 0) {
             throw CommandFailed.usage("--limit is " + limit + "; it must be 0 (no limit) or more");
         }
@@ -193,9 +193,9 @@ final class GetCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, OutputBuffer out) {
-        if (past != null) {
+        if (point != null) {
             revision = new TimeToRevisionLookup(client, consistency, console())
-                    .revisionAt(past, "only a backup or an archive has older values");
+                    .revisionAt(point, "only a backup or an archive has older values");
         }
         RangeResponse answer;
         try {
@@ -242,7 +242,7 @@ final class GetCommand extends ClientCommand {
         RangeResponse.Builder answer = RangeResponse.newBuilder();
         client.raw().scan(request(), chunk -> {
             if (output.format == Format.simple && !raw) {
-                OutputBuffer keys = console().text();
+                OutputBuffer keys = console().buffer();
                 output.format.printer(output.hex, valueOnly).get(keys, chunk);
                 print(keys);
                 answer.mergeFrom(chunk).clearKvs();
@@ -255,7 +255,7 @@ final class GetCommand extends ClientCommand {
 
     RangeRequest request() {
         RangeRequest request = options().toRequest(RawArgumentBytes.of(key));
-        if (past == null || past.time() == null || consistency.equals(Consistency.linearizable())) {
+        if (point == null || point.time() == null || consistency.equals(Consistency.linearizable())) {
             return request;
         }
         // The read may reach a member that lags behind the one that has found the revision.

@@ -112,7 +112,7 @@ final class HistoryCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, OutputBuffer out) {
-        LsAndHistoryPrinter lines = new LsAndHistoryPrinter(output.format, output.hex);
+        LsAndHistoryPrinter printer = new LsAndHistoryPrinter(output.format, output.hex);
         RangeResponse now = InterruptibleWait.await(client.raw()
                 .range(read.first(KeyRange.single(keys.of(key, null).key()))
                         .setKeysOnly(true)
@@ -122,12 +122,12 @@ final class HistoryCommand extends ClientCommand {
         long compacted;
         try {
             compacted = client.keys()
-                    .history(keys.of(key, null), first, read.revisionOf(now), change -> take(change, lines));
+                    .history(keys.of(key, null), first, read.revisionOf(now), change -> take(change, printer));
         } catch (ClientException failed) {
             throw ReadOptions.incomplete(
                     "history", failed, connection.logInUser(console()).isPresent());
         }
-        lastChanges.forEach(change -> print(change, lines));
+        lastChanges.forEach(change -> print(change, printer));
         if (changes == 0) {
             String what = (keys.isSingle(null) ? "the key " : keys.prefix ? "the prefix " : "the range from ")
                     + RawArgumentBytes.quoted(key);
@@ -143,10 +143,10 @@ final class HistoryCommand extends ClientCommand {
         return CommandFailed.DONE;
     }
 
-    private void take(Change change, LsAndHistoryPrinter lines) {
+    private void take(Change change, LsAndHistoryPrinter printer) {
         changes++;
         if (limit == 0) {
-            print(change, lines);
+            print(change, printer);
             return;
         }
         lastChanges.addLast(change);
@@ -155,9 +155,9 @@ final class HistoryCommand extends ClientCommand {
         }
     }
 
-    private void print(Change change, LsAndHistoryPrinter lines) {
-        OutputBuffer line = console().text();
-        lines.change(line, change, isLong);
+    private void print(Change change, LsAndHistoryPrinter printer) {
+        OutputBuffer line = console().buffer();
+        printer.change(line, change, isLong);
         print(line);
     }
 }

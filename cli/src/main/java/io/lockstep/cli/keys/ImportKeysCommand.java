@@ -72,18 +72,18 @@ final class ImportKeysCommand extends ClientCommand {
     public int run(KvClient client, OutputBuffer out) {
         ImportBatchWriter writer = new ImportBatchWriter(client);
         try (RereadableInput input = open()) {
-            ExportFileValidation checked = check(
+            ExportFileValidation validation = check(
                     input,
                     writer,
                     new WritePreflightCheck(
                             client, connection.logInUser(console()).isPresent()));
             if (!dryRun) {
-                write(input, writer, checked.keys());
+                write(input, writer, validation.keys());
             }
-            out.line((dryRun ? "would import " : "imported ") + SitePrinter.number(checked.keys()) + " keys"
-                    + (checked.leased() == 0
+            out.line((dryRun ? "would import " : "imported ") + SitePrinter.number(validation.keys()) + " keys"
+                    + (validation.leased() == 0
                             ? ""
-                            : ", of which " + SitePrinter.number(checked.leased()) + " end with their leases"));
+                            : ", of which " + SitePrinter.number(validation.leased()) + " end with their leases"));
             return CommandFailed.DONE;
         } catch (IOException | UncheckedIOException unreadable) {
             throw stopped(writer, ExceptionMessages.of(unreadable));
@@ -111,12 +111,12 @@ final class ImportKeysCommand extends ClientCommand {
         try (ProgressIndicator progress =
                 isTyped ? ProgressIndicator.paused(console()) : ProgressIndicator.of(console(), "checking")) {
             ExportReader reader = reader(input);
-            ExportFileValidation checked = ExportFileValidation.of(
+            ExportFileValidation validation = ExportFileValidation.of(
                     reader,
                     progress,
                     key -> check.add(ImportBatchWriter.planned(key, name() + ": line " + reader.line())));
             check.finish();
-            return checked;
+            return validation;
         } catch (IllegalArgumentException wrong) {
             throw stopped(
                     writer,

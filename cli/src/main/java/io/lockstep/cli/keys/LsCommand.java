@@ -82,7 +82,7 @@ final class LsCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, OutputBuffer out) {
-        LsAndHistoryPrinter lines = new LsAndHistoryPrinter(output.format, output.hex);
+        LsAndHistoryPrinter printer = new LsAndHistoryPrinter(output.format, output.hex);
         PrefixChildrenScan children = new PrefixChildrenScan(RawArgumentBytes.of(prefix), separator);
         RangeResponse first = page(client, read.first(children.range()), children);
         long revision = read.revisionOf(first);
@@ -92,9 +92,9 @@ final class LsCommand extends ClientCommand {
         long left = limit == 0 ? Long.MAX_VALUE : limit;
         try {
             for (List<Child> found = children.onPage(first); ; ) {
-                OutputBuffer text = console().text();
-                found.stream().limit(left).forEach(child -> lines.child(text, child.name(), child.isPrefix()));
-                print(text);
+                OutputBuffer buffer = console().buffer();
+                found.stream().limit(left).forEach(child -> printer.child(buffer, child.name(), child.isPrefix()));
+                print(buffer);
                 left -= found.size();
                 if (children.isComplete() || left <= 0) {
                     return CommandFailed.DONE;

@@ -115,7 +115,7 @@ public final class WatchCommand extends ClientCommand {
     @Override
     public int run(KvClient client, OutputBuffer out) {
         if (output.format == Format.table) {
-            output.printer().watch(console().text(), WatchResponse.getDefaultInstance());
+            output.printer().watch(console().buffer(), WatchResponse.getDefaultInstance());
         }
         KeyRange range = keys.of(key, end);
         WatchCreateRequest request = WatchCreateRequest.newBuilder()
@@ -177,15 +177,15 @@ public final class WatchCommand extends ClientCommand {
     }
 
     private void print(WatchResponse answer) {
-        OutputBuffer text = console().text();
+        OutputBuffer out = console().buffer();
         if (answer.getEventsCount() == 0 && !answer.getCanceled()) {
-            text.line("progress notify: " + answer.getHeader().getRevision());
+            out.line("progress notify: " + answer.getHeader().getRevision());
         }
-        output.printer().watch(text, answer);
+        output.printer().watch(out, answer);
         if (command.isEmpty()) {
-            print(text);
+            print(out);
         } else {
-            print(text, "\"" + command.get(0) + "\" is not run for further changes");
+            print(out, "\"" + command.get(0) + "\" is not run for further changes");
         }
         try {
             for (Event event : answer.getEventsList()) {

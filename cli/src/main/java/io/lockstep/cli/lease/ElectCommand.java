@@ -74,7 +74,7 @@ final class ElectCommand extends ClientCommand {
         if (!listen && value == null) {
             throw CommandFailed.usage("give a VALUE to campaign with, or --listen to see who leads");
         }
-        output.printer().get(console().text(), RangeResponse.getDefaultInstance());
+        output.printer().get(console().buffer(), RangeResponse.getDefaultInstance());
     }
 
     @Override
@@ -135,7 +135,7 @@ final class ElectCommand extends ClientCommand {
     }
 
     private void print(RangeResponse answer) {
-        OutputBuffer line = console().text();
+        OutputBuffer line = console().buffer();
         output.printer().get(line, answer);
         if (listen) {
             print(line);

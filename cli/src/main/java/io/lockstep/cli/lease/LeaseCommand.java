@@ -158,7 +158,7 @@ final class LeaseCommand {
                     printer.keptAlive(out, answer);
                     return CommandFailed.DONE;
                 }
-                OutputBuffer line = console().text();
+                OutputBuffer line = console().buffer();
                 printer.keptAlive(line, answer);
                 print(line, "the lease " + lease + " is not renewed any more");
                 pause(ttlSeconds);

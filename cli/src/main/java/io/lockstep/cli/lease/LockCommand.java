@@ -88,7 +88,7 @@ final class LockCommand extends ClientCommand {
         if (stopOnLoss && command == null) {
             throw CommandFailed.usage("--stop-on-loss needs a COMMAND to stop: write it after --");
         }
-        output.printer().get(console().text(), RangeResponse.getDefaultInstance());
+        output.printer().get(console().buffer(), RangeResponse.getDefaultInstance());
     }
 
     @Override
@@ -119,7 +119,7 @@ final class LockCommand extends ClientCommand {
     }
 
     private int hold(RangeResponse held, Lock lock) {
-        OutputBuffer line = console().text();
+        OutputBuffer line = console().buffer();
         output.printer().get(line, held);
         print(line, "the lock was released");
         return awaitLoss("lock", lock.lost());

@@ -50,13 +50,13 @@ final class StandbySiteSetup {
     }
 
     void follow(Duration timeout) throws IOException {
-        SiteStatusReader look = new SiteStatusReader(console);
+        SiteStatusReader statusReader = new SiteStatusReader(console);
         try (KvClient standby = client(site, console)) {
-            SiteStatus status = look.of(standby).status();
+            SiteStatus status = statusReader.of(standby).status();
             if (status.role() == Role.LEADS && status.epoch() == 0 && !status.detached()) {
-                InterruptibleWait.await(standby.sites().follow(source(look), false));
+                InterruptibleWait.await(standby.sites().follow(source(statusReader), false));
             }
-            SiteView now = awaitCaughtUp(standby, look, timeout);
+            SiteView now = awaitCaughtUp(standby, statusReader, timeout);
             console.printLine(SitePrinter.line(now));
             if (now.status().role() == Role.FOLLOWS) {
                 console.printLine("Next: " + first(site).typedCall("put greeting hello", console) + "; "
@@ -81,23 +81,24 @@ final class StandbySiteSetup {
     }
 
     /** Returns the endpoints to follow. After a switch, the first site is itself a standby of another site. */
-    private List<Endpoint> source(SiteStatusReader look) throws IOException {
+    private List<Endpoint> source(SiteStatusReader statusReader) throws IOException {
         try (KvClient first = client(first(site), console)) {
-            return look.of(first).status().source().map(Site::endpoints).orElse(first.endpoints());
+            return statusReader.of(first).status().source().map(Site::endpoints).orElse(first.endpoints());
         }
     }
 
-    private SiteView awaitCaughtUp(KvClient standby, SiteStatusReader look, Duration timeout) throws IOException {
+    private SiteView awaitCaughtUp(KvClient standby, SiteStatusReader statusReader, Duration timeout)
+            throws IOException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            SiteView now = look.of(standby);
+            SiteView now = statusReader.of(standby);
             boolean hasAll = now.status()
                     .link()
                     .filter(link -> link.newestRevision() > 0 && link.connected())
                     .filter(link ->
                             now.status().copiedRevision() == 0 && now.status().behind() == 0)
                     .isPresent();
-            if (now.status().role() != Role.FOLLOWS || (hasAll && isRegistered(now.status(), look))) {
+            if (now.status().role() != Role.FOLLOWS || (hasAll && isRegistered(now.status(), statusReader))) {
                 return now;
             }
             if (System.nanoTime() - deadline > 0) {
@@ -111,12 +112,12 @@ final class StandbySiteSetup {
     }
 
     /** The standby registers at its source in the background. A refusal is final, and its status reports it. */
-    private boolean isRegistered(SiteStatus standby, SiteStatusReader look) {
+    private boolean isRegistered(SiteStatus standby, SiteStatusReader statusReader) {
         if (standby.link().flatMap(SiteStatus.Link::unregistered).isPresent()) {
             return true;
         }
         try (KvClient source = client(standby.source().orElseThrow().endpoints(), console)) {
-            return look.of(source).status().standbys().stream()
+            return statusReader.of(source).status().standbys().stream()
                     .anyMatch(known -> known.clusterId() == standby.clusterId());
         }
     }

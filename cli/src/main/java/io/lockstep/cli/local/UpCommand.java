@@ -216,12 +216,12 @@ final class UpCommand implements Callable<Integer> {
 
     /** Connects a further site with the first one, as a peer or as a standby. */
     private void connect(LocalSite site) throws IOException {
-        SharingSiteSetup peer = new SharingSiteSetup(site, console);
+        SharingSiteSetup sharingSetup = new SharingSiteSetup(site, console);
         if (share != null) {
             ShareOptions options = ShareOptions.DEFAULT.withTimeout(timeout);
-            peer.share(PrefixSharingSetup.prefix(share), rule == null ? options : options.withRule(rule));
-        } else if (peer.hasMarkerFile()) {
-            peer.describe();
+            sharingSetup.share(PrefixSharingSetup.prefix(share), rule == null ? options : options.withRule(rule));
+        } else if (sharingSetup.hasMarkerFile()) {
+            sharingSetup.describe();
         } else {
             try (ProgressIndicator unused = ProgressIndicator.of(console, "copying the keys")) {
                 new StandbySiteSetup(site, console).follow(timeout);

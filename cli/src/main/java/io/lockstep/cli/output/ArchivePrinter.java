@@ -30,22 +30,22 @@ public record ArchivePrinter(boolean json) {
                 + range.first().run().chain() + "/");
     }
 
-    public void request(OutputBuffer out, AuditRecord request) {
-        String time = TimestampFormat.of(request.millis());
+    public void request(OutputBuffer out, AuditRecord auditRecord) {
+        String time = TimestampFormat.of(auditRecord.millis());
         if (json) {
             JsonObjectBuilder line = new JsonObjectBuilder()
                     .text("time", time)
-                    .text("author", request.author())
-                    .text("action", request.action());
-            if (!request.key().isEmpty()) {
-                line.textOrBytes("key", request.key());
+                    .text("author", auditRecord.author())
+                    .text("action", auditRecord.action());
+            if (!auditRecord.key().isEmpty()) {
+                line.textOrBytes("key", auditRecord.key());
             }
-            out.line((request.end().isEmpty() ? line : line.textOrBytes("end", request.end()))
-                    .text("subject", request.subject())
+            out.line((auditRecord.end().isEmpty() ? line : line.textOrBytes("end", auditRecord.end()))
+                    .text("subject", auditRecord.subject())
                     .toString());
         } else {
-            out.line(time + "\t" + LsAndHistoryPrinter.author(request.author()) + "\t" + request.action() + "\t"
-                    + request.details());
+            out.line(time + "\t" + LsAndHistoryPrinter.author(auditRecord.author()) + "\t" + auditRecord.action() + "\t"
+                    + auditRecord.details());
         }
     }
 }

@@ -21,13 +21,13 @@ final class LocalDataDirectories {
         LocalArchiveSettings local = LocalArchiveSettings.in(folder);
         ArchiveLocation archive = new ArchiveLocation(local.url(), local.keyFile());
         LocalClusterFile cluster = new LocalClusterFile("", clientPorts);
-        List<LocalMemberDirectory> places = new ArrayList<>();
+        List<LocalMemberDirectory> memberDirectories = new ArrayList<>();
         for (int node = 1; node <= cluster.size(); node++) {
             Path data = folder.resolve("node" + node).resolve("data");
-            places.add(new LocalMemberDirectory(
+            memberDirectories.add(new LocalMemberDirectory(
                     data, "node" + node, HOST + cluster.peerPort(node), List.of(), 0, archive));
         }
-        return places;
+        return memberDirectories;
     }
 
     /** Returns the client ports of these members; empty if {@code kv up} has not made them. */

@@ -35,16 +35,17 @@ record MemberReplacement(RecoverCommand command, KvClient client, RunningCluster
     void replace() {
         MemberListResponse cluster = running.members();
         try {
-            LocalMemberDirectory place = place();
-            MemberReplacementPlan plan = plan(cluster, place);
-            RejoinMarkerFile mark = markFor(plan, cluster.getMembersList(), place);
-            describe(plan, cluster.getMembersList(), mark.learner());
-            if (new DataDirState(place.directory()).hasKeys()) {
-                say("The data in " + place.directory() + " moves into a subfolder. If the member can still start"
+            LocalMemberDirectory memberDirectory = memberDirectory();
+            MemberReplacementPlan plan = plan(cluster, memberDirectory);
+            RejoinMarkerFile marker = markerFor(plan, cluster.getMembersList(), memberDirectory);
+            describe(plan, cluster.getMembersList(), marker.learner());
+            if (new DataDirState(memberDirectory.directory()).hasKeys()) {
+                say("The data in " + memberDirectory.directory()
+                        + " moves into a subfolder. If the member can still start"
                         + " with it, just start it instead.");
             }
-            if (command.agrees("Replace the member in " + place.directory() + "?")) {
-                carryOut(plan, mark, place);
+            if (command.agrees("Replace the member in " + memberDirectory.directory() + "?")) {
+                carryOut(plan, marker, memberDirectory);
             }
         } catch (IOException failed) {
             throw new CommandFailed(ExceptionMessages.of(failed));
@@ -53,7 +54,7 @@ record MemberReplacement(RecoverCommand command, KvClient client, RunningCluster
         }
     }
 
-    private LocalMemberDirectory place() throws IOException {
+    private LocalMemberDirectory memberDirectory() throws IOException {
         if (!command.settings().isEmpty()) {
             return LocalMemberDirectory.ofSettings(
                     command.settings(),
@@ -65,19 +66,21 @@ record MemberReplacement(RecoverCommand command, KvClient client, RunningCluster
                 LocalDataDirectories.in(site.directory(), site.cluster().clientPorts());
         String name = command.lostNames().get(0);
         return nodes.stream()
-                .filter(place -> place.name().equals(name))
+                .filter(memberDirectory -> memberDirectory.name().equals(name))
                 .findAny()
                 .orElseThrow(() -> CommandFailed.usage(
                         "--lost names " + name + ", but the nodes are node1 to node" + nodes.size()));
     }
 
-    private MemberReplacementPlan plan(MemberListResponse cluster, LocalMemberDirectory place) {
-        Optional<DataDirIdentity.Owner> owner = new ReplacedMemberDirectory(place.directory()).owner();
+    private MemberReplacementPlan plan(MemberListResponse cluster, LocalMemberDirectory memberDirectory) {
+        Optional<DataDirIdentity.Owner> owner = new ReplacedMemberDirectory(memberDirectory.directory()).owner();
         boolean isForeign = owner.filter(
                         own -> own.clusterId() != cluster.getHeader().getClusterId())
                 .isPresent();
         long id = isForeign ? 0 : owner.map(DataDirIdentity.Owner::memberId).orElse(0L);
-        String name = place.name().isEmpty() && isForeign ? place.directory().toString() : place.name();
+        String name = memberDirectory.name().isEmpty() && isForeign
+                ? memberDirectory.directory().toString()
+                : memberDirectory.name();
         List<Member> members = cluster.getMembersList();
         for (String each : command.lostNames()) {
             if (!each.equals(name)
@@ -90,14 +93,14 @@ record MemberReplacement(RecoverCommand command, KvClient client, RunningCluster
                 || members.stream().anyMatch(member -> member.getPeerURLs(0).equals(url) && running.serves(member));
         return MemberReplacementPlan.of(
                 members,
-                new MemberReplacementPlan.Lost(id, name, place.peerUrl(), isForeign),
+                new MemberReplacementPlan.Lost(id, name, memberDirectory.peerUrl(), isForeign),
                 Set.copyOf(command.lostNames()),
                 answers);
     }
 
-    private static RejoinMarkerFile markFor(
-            MemberReplacementPlan plan, List<Member> members, LocalMemberDirectory place) throws IOException {
-        boolean wasLearner = RejoinMarkerFile.in(place.directory())
+    private static RejoinMarkerFile markerFor(
+            MemberReplacementPlan plan, List<Member> members, LocalMemberDirectory memberDirectory) throws IOException {
+        boolean wasLearner = RejoinMarkerFile.in(memberDirectory.directory())
                 .filter(RejoinMarkerFile::learner)
                 .isPresent();
         return new RejoinMarkerFile(
@@ -117,23 +120,25 @@ record MemberReplacement(RecoverCommand command, KvClient client, RunningCluster
                 + (learner ? "learner" : "member") + " at " + plan.peerUrl() + ".");
     }
 
-    private void carryOut(MemberReplacementPlan plan, RejoinMarkerFile mark, LocalMemberDirectory place)
+    private void carryOut(MemberReplacementPlan plan, RejoinMarkerFile marker, LocalMemberDirectory memberDirectory)
             throws IOException {
         Optional<LocalSite> local =
                 command.localSite().filter(unused -> command.settings().isEmpty());
-        boolean isNew = Files.notExists(place.directory());
+        boolean isNew = Files.notExists(memberDirectory.directory());
         Runnable removal = () -> plan.removed()
                 .forEach(member -> await(
                         client.cluster().remove(member.getID()), "removal of " + MemberReplacementPlan.nameOf(member)));
-        new ReplacedMemberDirectory(place.directory())
-                .clear(mark, removal)
+        new ReplacedMemberDirectory(memberDirectory.directory())
+                .clear(marker, removal)
                 .ifPresent(old -> say("The old data is in " + old));
-        await(client.cluster().add(List.of(plan.peerUrl()), mark.learner()), "addition of the new member");
+        await(client.cluster().add(List.of(plan.peerUrl()), marker.learner()), "addition of the new member");
         if (isNew && local.isEmpty() && System.getProperty("user.name").equals("root")) {
-            say(place.directory() + " is new, and belongs to root. The package's service takes it over by itself;"
-                    + " for any other user, run \"chown -R USER " + ShellQuoting.of(place.directory()) + "\".");
+            say(memberDirectory.directory()
+                    + " is new, and belongs to root. The package's service takes it over by itself;"
+                    + " for any other user, run \"chown -R USER " + ShellQuoting.of(memberDirectory.directory())
+                    + "\".");
         }
-        String start = local.map(site -> "run " + site.command("start " + place.name()))
+        String start = local.map(site -> "run " + site.command("start " + memberDirectory.name()))
                 .orElse("start the node, with its usual settings");
         say("Now " + start + ". It gets the data from the others.");
     }

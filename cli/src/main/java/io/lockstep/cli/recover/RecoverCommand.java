@@ -145,17 +145,19 @@ final class RecoverCommand extends ClientCommand {
 
     private boolean namesRunningClusterAndMember() throws IOException {
         if (!sources.isEmpty()
-                || typed().anyOf("--report", "--archive", "--at", "--run", "--archive-key-file")
+                || explicitOptions()
+                        .anyOf("--report", "--archive", "--at", "--run", "--archive-key-file")
                         .isPresent()) {
             return false;
         }
         return settings().isEmpty()
                 ? !lost.isEmpty() && localSite().isPresent() && !isLocalAndDown()
-                : typed().anyOf("--endpoints", "--site", "--node").isPresent();
+                : explicitOptions().anyOf("--endpoints", "--site", "--node").isPresent();
     }
 
     private void refuseOtherSite(String purpose) {
-        typed().refuse(
+        explicitOptions()
+                .refuse(
                         "is for a site that runs and was replaced, and this command line " + purpose,
                         "--other-endpoints",
                         "--other-user",
@@ -165,31 +167,32 @@ final class RecoverCommand extends ClientCommand {
     }
 
     private void checkOffline() {
-        ExplicitOptions typed = typed();
+        ExplicitOptions explicitOptions = explicitOptions();
         refuseOtherSite("recovers stopped members");
         if (report != null) {
-            typed.refuse(
+            explicitOptions.refuse(
                     "can't be combined with --report, which only describes this member: give it in the next step",
                     CHOOSING);
         }
         if (hasDirectories() || !settings().isEmpty()) {
-            typed.refuse(
+            explicitOptions.refuse(
                     "selects a running cluster, and the other arguments recover a stopped one: give one of them",
                     "--endpoints",
                     "--site",
                     "--node");
         }
         if (hasDirectories() && settingsFile == null && dataDirectory == null) {
-            typed.refuse("is for one member: name its directory with --data-dir", "--initial-advertise-peer-urls");
+            explicitOptions.refuse(
+                    "is for one member: name its directory with --data-dir", "--initial-advertise-peer-urls");
         }
     }
 
-    ExplicitOptions typed() {
+    ExplicitOptions explicitOptions() {
         return new ExplicitOptions(Objects.requireNonNull(spec));
     }
 
     private boolean choosesData() {
-        return typed().anyOf(CHOOSING).isPresent();
+        return explicitOptions().anyOf(CHOOSING).isPresent();
     }
 
     @Override

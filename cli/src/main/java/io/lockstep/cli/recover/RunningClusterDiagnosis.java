@@ -62,11 +62,11 @@ record RunningClusterDiagnosis(RecoverCommand command, KvClient client) {
         Console console = command.console();
         if (hasSites()) {
             SiteView site = new SiteStatusReader(console).of(client);
-            SupersededSiteRejoin returned =
+            SupersededSiteRejoin siteRejoin =
                     new SupersededSiteRejoin(client, command.connection, command.other, console);
-            Optional<List<Endpoint>> successor = returned.successor(site.status());
+            Optional<List<Endpoint>> successor = siteRejoin.successor(site.status());
             if (successor.isPresent()) {
-                return returned.rejoin(successor.get(), command.folder(), command::agrees);
+                return siteRejoin.rejoin(successor.get(), command.folder(), command::agrees);
             }
             if (site.status().role() == SiteStatus.Role.LEADS) {
                 site = site.withShares(InterruptibleWait.await(SharedPrefixStatusReader.forDisplay(client)));

@@ -47,13 +47,13 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
     void recover() {
         List<Path> sources = command.sources.stream().map(command::path).toList();
         try (ProgressIndicator unused = ProgressIndicator.of(console, "reading and writing the data")) {
-            List<LocalMemberDirectory> places = places(sources);
+            List<LocalMemberDirectory> memberDirectories = memberDirectories(sources);
             List<Path> files =
                     sources.stream().filter(path -> !Files.isDirectory(path)).toList();
             if (command.report == null) {
-                recover(places, files);
-            } else if (places.size() == 1 && files.isEmpty()) {
-                report(places.get(0), command.report);
+                recover(memberDirectories, files);
+            } else if (memberDirectories.size() == 1 && files.isEmpty()) {
+                report(memberDirectories.get(0), command.report);
             } else {
                 throw CommandFailed.usage("--report describes one member: name it with --config-file or --data-dir");
             }
@@ -64,41 +64,42 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
         }
     }
 
-    private void recover(List<LocalMemberDirectory> places, List<Path> files) throws IOException {
+    private void recover(List<LocalMemberDirectory> memberDirectories, List<Path> files) throws IOException {
         Set<String> lost = new TreeSet<>(command.lostNames());
-        Optional<ArchiveRestoreMode> use = chooseArchive(places, files);
+        Optional<ArchiveRestoreMode> mode = chooseArchive(memberDirectories, files);
         String options = archiveWords() + (lost.isEmpty() ? "" : " --lost " + ShellQuoting.of(String.join(",", lost)));
-        if (places.isEmpty()
-                && use.filter(each -> each != ArchiveRestoreMode.FOUND).isEmpty()) {
+        if (memberDirectories.isEmpty()
+                && mode.filter(each -> each != ArchiveRestoreMode.FOUND).isEmpty()) {
             throw noMember();
         }
         try (ScratchDirectory scratch = new ScratchDirectory(command.folder(), console);
                 ClusterRecovery recovery = new ClusterRecovery(scratch.path, this)) {
-            use.ifPresent(each -> recovery.add(new ClusterRecovery.Archive(each, this::saveArchived)));
-            recovery.run(places.isEmpty() ? newLocalPlaces(recovery) : places, files, lost, options);
+            mode.ifPresent(each -> recovery.add(new ClusterRecovery.Archive(each, this::saveArchived)));
+            recovery.run(
+                    memberDirectories.isEmpty() ? newLocalPlaces(recovery) : memberDirectories, files, lost, options);
         }
     }
 
     /** Completes the archive's options from the settings. Returns empty if no archive is to be read. */
-    private Optional<ArchiveRestoreMode> chooseArchive(List<LocalMemberDirectory> places, List<Path> files)
+    private Optional<ArchiveRestoreMode> chooseArchive(List<LocalMemberDirectory> memberDirectories, List<Path> files)
             throws IOException {
-        ArchiveLocation setting = ArchiveLocation.first(
-                places.stream().map(LocalMemberDirectory::archive).toList(), files);
+        ArchiveLocation location = ArchiveLocation.first(
+                memberDirectories.stream().map(LocalMemberDirectory::archive).toList(), files);
         boolean hasOwnUrl = command.archive.isGiven();
-        command.archive.inherit(setting.url(), setting.keyFile());
+        command.archive.inherit(location.url(), location.keyFile());
         boolean isFound = !hasOwnUrl && command.archive.isGiven();
         command.archive.choose("--at", isFound && command.at == null ? "latest" : command.at);
         if (!command.archive.isGiven()) {
             return Optional.empty();
         }
         return Optional.of(
-                command.typed().anyOf("--at", "--run").isEmpty()
+                command.explicitOptions().anyOf("--at", "--run").isEmpty()
                         ? ArchiveRestoreMode.FOUND
                         : command.archive.isLatest() ? ArchiveRestoreMode.LATEST : ArchiveRestoreMode.EARLIER);
     }
 
     private String archiveWords() {
-        if (command.typed()
+        if (command.explicitOptions()
                 .anyOf("--archive", "--at", "--run", "--archive-key-file")
                 .isEmpty()) {
             return "";
@@ -111,7 +112,7 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
             return PointInTimeState.save(command.archive, OutputFile.named(file.toString(), console), console);
         } catch (CommandFailed failed) {
             if (failed.exitCode() == CommandFailed.INTERRUPTED
-                    || command.typed().anyOf("--at", "--run").isPresent()) {
+                    || command.explicitOptions().anyOf("--at", "--run").isPresent()) {
                 throw failed;
             }
             throw new IOException(failed.getMessage());
@@ -121,7 +122,9 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
     /** If all of {@code .lockstep} is gone, the archive says which nodes it had. */
     private List<LocalMemberDirectory> newLocalPlaces(ClusterRecovery recovery) throws IOException {
         if (Files.exists(firstSite().directory().resolve(LocalClusterFile.FILE))
-                || command.typed().anyOf("--endpoints", "--site", "--node").isPresent()) {
+                || command.explicitOptions()
+                        .anyOf("--endpoints", "--site", "--node")
+                        .isPresent()) {
             throw noMember();
         }
         newPorts =
@@ -140,7 +143,7 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
                 "run this on a member's machine, and name that member with --config-file or --data-dir");
     }
 
-    private void report(LocalMemberDirectory place, String name) throws IOException {
+    private void report(LocalMemberDirectory memberDirectory, String name) throws IOException {
         OutputFile file = OutputFile.ofText(RawArgumentBytes.text(name), console);
         if (file.hasContent() && !ClusterRecovery.isReport(command.path(name))) {
             throw CommandFailed.usage("--report would overwrite " + command.path(name)
@@ -149,7 +152,7 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
         try (ScratchDirectory scratch =
                         new ScratchDirectory(command.save.isEmpty() ? file.workFolder() : command.folder(), console);
                 ClusterRecovery recovery = new ClusterRecovery(scratch.path, this)) {
-            byte[] text = recovery.report(place).getBytes(StandardCharsets.UTF_8);
+            byte[] text = recovery.report(memberDirectory).getBytes(StandardCharsets.UTF_8);
             if (command.dryRun) {
                 print("This was a dry run, so the report was not written.");
             } else {
@@ -162,7 +165,7 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
      * Returns the members that the command line names, or else those of {@code kv up}, or else the one that the
      * environment variables name.
      */
-    private List<LocalMemberDirectory> places(List<Path> sources) throws IOException {
+    private List<LocalMemberDirectory> memberDirectories(List<Path> sources) throws IOException {
         List<Path> directories = sources.stream().filter(Files::isDirectory).toList();
         boolean isNamed = !command.settings().isEmpty();
         if (!isNamed && directories.isEmpty()) {
@@ -171,7 +174,7 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
                 return LocalDataDirectories.in(
                         site.get().directory(), site.get().cluster().clientPorts());
             }
-            isNamed = command.typed().anyOf("--endpoints").isEmpty()
+            isNamed = command.explicitOptions().anyOf("--endpoints").isEmpty()
                     && LocalMemberDirectory.isNamedBy(console.environment());
         }
         LocalMemberDirectory own =

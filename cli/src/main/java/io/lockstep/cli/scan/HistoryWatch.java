@@ -15,7 +15,7 @@ import java.util.Optional;
  * answer, so a slow reader of its output can't cause it.
  */
 public final class HistoryWatch implements AutoCloseable {
-    private final WatchResponseQueue answers = new WatchResponseQueue();
+    private final WatchResponseQueue responses = new WatchResponseQueue();
     private final Watch watch;
 
     /** Watches all keys, with their previous values. */
@@ -31,7 +31,7 @@ public final class HistoryWatch implements AutoCloseable {
     }
 
     public HistoryWatch(KvClient site, WatchCreateRequest request) {
-        watch = site.raw().watch(request, answers);
+        watch = site.raw().watch(request, responses);
     }
 
     /** Requests a progress notification. A watch that has caught up then gets a response without events. */
@@ -63,7 +63,7 @@ public final class HistoryWatch implements AutoCloseable {
     /** As {@link #poll}, but a refusal is an answer too. */
     public Optional<WatchResponse> pollAny(Duration timeout) {
         try {
-            return answers.poll(timeout);
+            return responses.poll(timeout);
         } catch (InterruptedException ended) {
             throw InterruptibleWait.interrupted();
         }
@@ -72,6 +72,6 @@ public final class HistoryWatch implements AutoCloseable {
     @Override
     public void close() {
         watch.close();
-        answers.close();
+        responses.close();
     }
 }

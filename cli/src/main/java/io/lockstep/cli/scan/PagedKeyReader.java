@@ -26,7 +26,7 @@ public final class PagedKeyReader {
 
     private final KvClient client;
     private final long revision;
-    private final KeyspacePaginator ranges;
+    private final KeyspacePaginator paginator;
     private final ByteString end;
     private final PageSize pageSize = new PageSize(FIRST_PAGE);
     private boolean isComplete;
@@ -40,7 +40,7 @@ public final class PagedKeyReader {
     public PagedKeyReader(KvClient client, long revision, KeyRange range) {
         this.client = client;
         this.revision = revision;
-        this.ranges = new KeyspacePaginator(range.key());
+        this.paginator = new KeyspacePaginator(range.key());
         this.end = range.end();
         this.next = ask();
     }
@@ -59,16 +59,16 @@ public final class PagedKeyReader {
     }
 
     private CompletableFuture<RangeResponse> ask() {
-        KeyRange part = KeyRange.between(ranges.from(), isLastPart() ? end : ranges.end());
+        KeyRange part = KeyRange.between(paginator.from(), isLastPart() ? end : paginator.end());
         int maxBytes = pageSize.keys() > 1 ? MAX_PAGE_BYTES : Integer.MAX_VALUE;
         return client.raw()
                 .rangeWithin(at(revision, part).setLimit(pageSize.keys()).build(), maxBytes);
     }
 
     private boolean isLastPart() {
-        return ranges.end().equals(ZERO)
+        return paginator.end().equals(ZERO)
                 || (!end.equals(ZERO)
-                        && ByteString.unsignedLexicographicalComparator().compare(ranges.end(), end) >= 0);
+                        && ByteString.unsignedLexicographicalComparator().compare(paginator.end(), end) >= 0);
     }
 
     /** Waits for the next page. If the page is too large, or the link too thin, retries with fewer keys. */
@@ -95,7 +95,7 @@ public final class PagedKeyReader {
             RangeResponse page = await();
             pairs = page.getKvsList();
             isComplete = !page.getMore() && isLastPart();
-            ranges.onPage(page, pageSize.keys());
+            paginator.onPage(page, pageSize.keys());
             pageSize.onPage(page);
             if (!isComplete) {
                 next = ask();

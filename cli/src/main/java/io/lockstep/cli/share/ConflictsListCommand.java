@@ -67,12 +67,12 @@ final class ConflictsListCommand extends ClientCommand {
 
     private long list(KvClient client, ByteString keys) {
         ConflictPrinter printer = new ConflictPrinter(output.format, output.hex, false);
-        PagedConflictReader pages = new PagedConflictReader(client, KeyRange.prefix(keys), false);
+        PagedConflictReader reader = new PagedConflictReader(client, KeyRange.prefix(keys), false);
         long listed = 0;
-        for (List<Conflict> page = pages.next(); !page.isEmpty(); page = pages.next()) {
-            OutputBuffer text = console().text();
-            page.forEach(conflict -> printer.brief(text, conflict));
-            print(text);
+        for (List<Conflict> page = reader.next(); !page.isEmpty(); page = reader.next()) {
+            OutputBuffer out = console().buffer();
+            page.forEach(conflict -> printer.brief(out, conflict));
+            print(out);
             listed += page.size();
         }
         return listed;

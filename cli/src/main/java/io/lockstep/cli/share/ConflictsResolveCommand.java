@@ -106,11 +106,11 @@ final class ConflictsResolveCommand extends MutatingShareCommand {
     }
 
     private void resolveAll(KvClient client) {
-        PagedConflictReader pages = new PagedConflictReader(client, KeyRange.prefix(RawArgumentBytes.of(key)), true);
+        PagedConflictReader reader = new PagedConflictReader(client, KeyRange.prefix(RawArgumentBytes.of(key)), true);
         long found = 0;
         long resolved = 0;
         boolean isTakeKnown = false;
-        for (List<Conflict> page = pages.next(); !page.isEmpty(); page = pages.next()) {
+        for (List<Conflict> page = reader.next(); !page.isEmpty(); page = reader.next()) {
             found += page.size();
             isTakeKnown |= page.stream().anyMatch(conflict -> resultOf(conflict) != null);
             for (int from = 0; from < page.size(); from += AT_ONCE) {
@@ -135,7 +135,7 @@ final class ConflictsResolveCommand extends MutatingShareCommand {
 
     /** Prints what each resolution has dropped, even if another one fails. */
     private long resolveSome(KvClient client, List<Conflict> conflicts) {
-        OutputBuffer out = console().text();
+        OutputBuffer out = console().buffer();
         Map<Conflict, CompletableFuture<Boolean>> calls = new LinkedHashMap<>();
         for (Conflict conflict : conflicts) {
             Version result = resultOf(conflict);

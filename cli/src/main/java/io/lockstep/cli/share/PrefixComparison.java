@@ -66,7 +66,7 @@ final class PrefixComparison {
     }
 
     private void scanKeys(ProgressIndicator progress) {
-        KeyMergeJoin pairs = new KeyMergeJoin(pages(here), pages(there));
+        KeyMergeJoin pairs = new KeyMergeJoin(reader(here), reader(there));
         for (Optional<SiteComparisonResult.Pair> next = pairs.next(); next.isPresent(); next = pairs.next()) {
             progress.count(++keys, 0, "keys");
             SiteComparisonResult.Pair pair = next.get();
@@ -76,7 +76,7 @@ final class PrefixComparison {
         }
     }
 
-    private PagedKeyReader pages(KvClient site) {
+    private PagedKeyReader reader(KvClient site) {
         long revision = InterruptibleWait.await(read(site, between.prefix()))
                 .getHeader()
                 .getRevision();
@@ -105,8 +105,8 @@ final class PrefixComparison {
     }
 
     private Iterator<Conflict> conflicts(KvClient site) {
-        PagedConflictReader pages = new PagedConflictReader(site, KeyRange.prefix(between.prefix()), true);
-        return Stream.generate(pages::next)
+        PagedConflictReader reader = new PagedConflictReader(site, KeyRange.prefix(between.prefix()), true);
+        return Stream.generate(reader::next)
                 .takeWhile(page -> !page.isEmpty())
                 .flatMap(List::stream)
                 .iterator();

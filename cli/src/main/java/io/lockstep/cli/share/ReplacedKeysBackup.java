@@ -60,7 +60,7 @@ final class ReplacedKeysBackup implements LongConsumer {
         try {
             OutputFile.ofText(file, console).write(stream -> {
                 for (List<T> page = first; !page.isEmpty(); page = pages.get()) {
-                    OutputBuffer lines = console.text();
+                    OutputBuffer lines = console.buffer();
                     page.forEach(each -> print.accept(lines, each));
                     lines.writeTo(stream);
                 }

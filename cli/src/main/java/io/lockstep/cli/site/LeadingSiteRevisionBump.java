@@ -16,9 +16,9 @@ import java.util.Optional;
 record LeadingSiteRevisionBump(KvClient returned, KvClient leads, Console console) {
     /** Returns nothing if the leading site is ahead already, or has not replaced the other one. */
     static Optional<LeadingSiteRevisionBump> ifNeeded(KvClient returned, KvClient leads, Console console) {
-        SiteStatusReader look = new SiteStatusReader(console);
-        SiteStatus here = look.of(returned).status();
-        SiteStatus there = look.of(leads).status();
+        SiteStatusReader statusReader = new SiteStatusReader(console);
+        SiteStatus here = statusReader.of(returned).status();
+        SiteStatus there = statusReader.of(leads).status();
         return there.role() == SiteStatus.Role.LEADS && here.revision() > there.revision() && hasReplaced(there, here)
                 ? Optional.of(new LeadingSiteRevisionBump(returned, leads, console))
                 : Optional.empty();

@@ -75,11 +75,11 @@ final class ListLostChangesCommand extends ClientCommand {
                 leads.ifPresent(KvClient::close);
             }
         }
-        SiteStatusReader look = new SiteStatusReader(console());
-        SiteView site = look.of(client);
+        SiteStatusReader statusReader = new SiteStatusReader(console());
+        SiteView site = statusReader.of(client);
         try (KvClient leads = other.open(site.status(), connection, console())) {
-            String name = look.name(leads.endpoints());
-            SiteStatus there = leader(look, leads, name);
+            String name = statusReader.name(leads.endpoints());
+            SiteStatus there = leader(statusReader, leads, name);
             Comparison comparison = InterruptibleWait.await(client.sites().compare(leads));
             if (comparison.kind() == Comparison.Kind.BEHIND) {
                 note("nothing to list: " + name + " has every change of this site");
@@ -96,10 +96,10 @@ final class ListLostChangesCommand extends ClientCommand {
         }
     }
 
-    private static SiteStatus leader(SiteStatusReader look, KvClient leads, String name) {
+    private static SiteStatus leader(SiteStatusReader statusReader, KvClient leads, String name) {
         SiteStatus there;
         try {
-            there = look.of(leads).status();
+            there = statusReader.of(leads).status();
         } catch (ClientException silent) {
             throw new CommandFailed(
                     name + " did not report which changes it has (" + silent.reason() + "): name the site that"

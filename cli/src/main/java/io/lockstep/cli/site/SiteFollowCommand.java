@@ -135,8 +135,8 @@ final class SiteFollowCommand extends SiteRoleCommand {
                     failed.getMessage() + "; this site keeps its data, but accepts no writes: repeat the"
                             + " command, or see " + advice(client, "status"));
         }
-        SiteStatusReader look = new SiteStatusReader(console());
-        out.line(look.name(client.endpoints()) + " follows " + look.name(endpoints()) + " from now on: "
+        SiteStatusReader statusReader = new SiteStatusReader(console());
+        out.line(statusReader.name(client.endpoints()) + " follows " + statusReader.name(endpoints()) + " from now on: "
                 + advice(client, "status") + " shows its progress");
         if (withUsers) {
             out.line("Its users and roles replace those of this site.");
@@ -149,22 +149,24 @@ final class SiteFollowCommand extends SiteRoleCommand {
 
     private void keepOwnChanges(KvClient client, Set<FollowOption> options) {
         String where = other.endpoints == null ? urls(endpoints()) : other.endpoints;
-        try (UnreplicatedChanges own =
+        try (UnreplicatedChanges unreplicated =
                 new UnreplicatedChanges(client, () -> other.open(where, connection, console()), console())) {
-            if (!own.mayExist()) {
+            if (!unreplicated.mayExist()) {
                 return;
             }
-            Optional<LeadingSiteRevisionBump> overtaking = own.revisionBump();
+            Optional<LeadingSiteRevisionBump> overtaking = unreplicated.revisionBump();
             overtaking.map(LeadingSiteRevisionBump::warning).ifPresent(console()::note);
             String question =
-                    own.describe() + ". Delete them here" + (discard ? "?" : ", after saving them in a file?");
+                    unreplicated.describe() + ". Delete them here" + (discard ? "?" : ", after saving them in a file?");
             if (!yes && !ConfirmationPrompt.confirm(question, console())) {
                 throw new CommandFailed("nothing was changed");
             }
             overtaking.ifPresent(LeadingSiteRevisionBump::run);
             if (!discard) {
                 stopWrites(client, options);
-                own.save(save).ifPresent(saved -> print(console().text().line(saved)));
+                unreplicated
+                        .save(save)
+                        .ifPresent(saved -> print(console().buffer().line(saved)));
             }
         }
     }

@@ -39,12 +39,12 @@ final class SiteForgetCommand extends SiteRoleCommand {
 
     @Override
     void change(KvClient client, OutputBuffer out) {
-        SiteStatusReader look = new SiteStatusReader(console());
+        SiteStatusReader statusReader = new SiteStatusReader(console());
         String wanted = RawArgumentBytes.text(standby);
-        SiteStatus status = look.of(client).status();
+        SiteStatus status = statusReader.of(client).status();
         for (Site known : Stream.concat(status.standbys().stream(), status.others().stream())
                 .toList()) {
-            boolean isMeant = look.name(known.endpoints()).equals(wanted)
+            boolean isMeant = statusReader.name(known.endpoints()).equals(wanted)
                     || known.endpoints().stream()
                             .map(Endpoint::toString)
                             .anyMatch(wanted.replaceFirst("^https?://", "").split(",", -1)[0]::equals);
@@ -54,7 +54,7 @@ final class SiteForgetCommand extends SiteRoleCommand {
                 return;
             }
         }
-        throw new CommandFailed(
-                look.name(client.endpoints()) + " knows no standby \"" + wanted + "\": \"kv site status\" shows them");
+        throw new CommandFailed(statusReader.name(client.endpoints()) + " knows no standby \"" + wanted
+                + "\": \"kv site status\" shows them");
     }
 }

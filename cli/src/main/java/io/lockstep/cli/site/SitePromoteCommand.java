@@ -62,7 +62,7 @@ final class SitePromoteCommand extends SiteRoleCommand {
                 .flatMap(link -> link.problem())
                 .filter(problem -> !problem.startsWith("the source does not answer"));
         print(console()
-                .text()
+                .buffer()
                 .line(
                         refusal.isPresent()
                                 ? "the changes of " + site.other() + " don't arrive: what is missing after revision "

@@ -37,8 +37,8 @@ final class SiteStatusCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, OutputBuffer out) {
-        SiteStatusReader look = new SiteStatusReader(console());
-        SiteView site = look.withStandbys(look.of(client), other, connection);
+        SiteStatusReader statusReader = new SiteStatusReader(console());
+        SiteView site = statusReader.withStandbys(statusReader.of(client), other, connection);
         if (site.status().role() == SiteStatus.Role.LEADS) {
             site = site.withShares(InterruptibleWait.await(SharedPrefixStatusReader.forDisplay(client)));
         }

@@ -61,18 +61,18 @@ final class SiteSwitchCommand extends SiteRoleCommand {
 
     @Override
     void change(KvClient client, OutputBuffer out) {
-        SiteStatusReader look = new SiteStatusReader(console());
-        SiteView site = look.of(client);
+        SiteStatusReader statusReader = new SiteStatusReader(console());
+        SiteView site = statusReader.of(client);
         if (abort) {
             abort(client, site, out);
             return;
         }
         if (site.status().role() == Role.LEADS) {
             requireRelated(site);
-            out.line(SitePrinter.line(look.withStandbys(site, other, connection)));
+            out.line(SitePrinter.line(statusReader.withStandbys(site, other, connection)));
             site.status()
                     .standbys()
-                    .forEach(standby -> out.line("To have " + look.name(standby.endpoints())
+                    .forEach(standby -> out.line("To have " + statusReader.name(standby.endpoints())
                             + " take over, run this command there: with its --site or --endpoints"));
             return;
         }

@@ -61,12 +61,13 @@ final class SiteVerifyCommand extends ClientCommand {
 
     /** Compares all keys with a standby, a source, or the site at {@code --other-endpoints}. */
     private boolean compareWhole(KvClient client, SiteStatus here, OutputBuffer out) {
-        SiteStatusReader look = new SiteStatusReader(console());
+        SiteStatusReader statusReader = new SiteStatusReader(console());
         try (KvClient there = other.open(here, connection, console());
                 ProgressIndicator progress = ProgressIndicator.of(console(), "comparing the sites")) {
             requireSameHistory(client, here, there);
             SiteComparisonResult result = new StoreComparison(client, there, progress).run();
-            result.print(out, output.format, look.name(client.endpoints()), look.name(there.endpoints()));
+            result.print(
+                    out, output.format, statusReader.name(client.endpoints()), statusReader.name(there.endpoints()));
             return result.isEqual();
         }
     }

@@ -142,7 +142,7 @@ public record SupersededSiteRejoin(
         // The site has kept these changes until now, so they are not from a failover that was already dealt with.
         replay.force = true;
         replay.load(file.toString());
-        OutputBuffer out = console.text();
+        OutputBuffer out = console.buffer();
         try {
             return replay.run(leads, out);
         } finally {

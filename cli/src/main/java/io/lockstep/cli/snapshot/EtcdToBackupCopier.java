@@ -145,9 +145,9 @@ final class EtcdToBackupCopier {
     }
 
     private long keys(BackupBuilder backup, ProgressIndicator progress) {
-        PagedKeyReader pages = new PagedKeyReader(client, origin.revision());
+        PagedKeyReader reader = new PagedKeyReader(client, origin.revision());
         long keys = 0;
-        for (List<KeyValue> page = pages.next(); !page.isEmpty(); page = pages.next()) {
+        for (List<KeyValue> page = reader.next(); !page.isEmpty(); page = reader.next()) {
             backup.put(page);
             keys += page.size();
             progress.count(keys, 0, "keys");

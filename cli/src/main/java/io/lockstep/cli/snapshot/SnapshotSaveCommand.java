@@ -117,7 +117,7 @@ final class SnapshotSaveCommand extends ClientCommand {
             throw CommandFailed.usage((archive.isGiven() ? "--archive" : "--data-dir")
                     + " needs the server's code: run \"kv snapshot save\" outside the shell");
         }
-        OutputBuffer out = console().text();
+        OutputBuffer out = console().buffer();
         saved(target, out);
         print(out);
         return CommandFailed.DONE;

@@ -99,7 +99,7 @@ final class UndoCommand extends ClientCommand {
     /** The revision to go back to, once it is known. */
     private long before;
 
-    private @Nullable TimeOrRevision past;
+    private @Nullable TimeOrRevision point;
     private long skipped;
     private long kept;
     private boolean hasKeys;
@@ -123,7 +123,7 @@ final class UndoCommand extends ClientCommand {
         if (revision != null) {
             checkRevision(revision);
         } else if (to != null && !archive.isGiven()) {
-            past = TimeOrRevision.of("--to", to);
+            point = TimeOrRevision.of("--to", to);
         }
         archive.choose("--to", archive.isGiven() ? to : null);
         if (key != null) {
@@ -151,9 +151,9 @@ final class UndoCommand extends ClientCommand {
     @Override
     public int run(KvClient client, OutputBuffer out) {
         KeyRange range = key == null ? KeyRange.from(PagedKeyReader.ZERO) : keys.of(key, end);
-        if (past != null) {
+        if (point != null) {
             before = new TimeToRevisionLookup(client, Consistency.linearizable(), console())
-                    .revisionAt(past, "nothing was written. If there is an archive, add --archive URL");
+                    .revisionAt(point, "nothing was written. If there is an archive, add --archive URL");
         }
         try (SpooledUndoWrites writes = new SpooledUndoWrites(client)) {
             long now = archive.isGiven() ? showArchived(client, range, writes) : showHistory(client, range, writes);
@@ -251,7 +251,7 @@ final class UndoCommand extends ClientCommand {
             case LEASED -> skipped++;
             case CONFLICT -> kept++;
         }
-        OutputBuffer line = console().text().line(step.line());
+        OutputBuffer line = console().buffer().line(step.line());
         if (dryRun) {
             print(line);
         } else {
@@ -280,7 +280,8 @@ final class UndoCommand extends ClientCommand {
         try (ProgressIndicator progress = ProgressIndicator.of(console(), "writing")) {
             writes.send(progress, changed -> {
                 kept++;
-                tryPrint(console().text().line("keep " + ShellQuoting.of(changed) + "  # changed since it was shown"));
+                tryPrint(
+                        console().buffer().line("keep " + ShellQuoting.of(changed) + "  # changed since it was shown"));
             });
         } catch (ClientException failed) {
             throw new CommandFailed("the undo stopped after " + SitePrinter.number(writes.written()) + " of "

@@ -79,14 +79,13 @@ public final class ReadPauseInjector implements FaultInjectionDecorator {
     private long nextStopNanos = System.nanoTime();
 
     @Override
-    public ReadPositionQuery question(ReadPositionQuery question) {
+    public ReadPositionQuery query(ReadPositionQuery query) {
         if (file.isEmpty()) {
-            return question;
+            return query;
         }
         return () -> {
             pass(Step.MARKED);
-            CompletableFuture<ReadPosition> answer =
-                    question.ask().whenComplete((index, failure) -> pass(Step.ANSWERED));
+            CompletableFuture<ReadPosition> answer = query.ask().whenComplete((index, failure) -> pass(Step.ANSWERED));
             pass(Step.ASKED);
             return answer;
         };

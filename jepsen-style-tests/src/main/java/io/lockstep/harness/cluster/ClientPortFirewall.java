@@ -15,7 +15,7 @@ public final class ClientPortFirewall {
     private final RunResources run;
 
     public ClientPortFirewall(Cluster site) {
-        this.run = site.folder();
+        this.run = site.resources();
     }
 
     /** Blocks the clients, as if the site was taken out of the load balancer. The other site still gets through. */
@@ -25,7 +25,7 @@ public final class ClientPortFirewall {
 
     /** Blocks the members of another site. Clients still get through. */
     public void closeTo(Cluster other) {
-        close("ip saddr " + other.folder().address(0) + "/24 iifname != \"v-cl\"");
+        close("ip saddr " + other.resources().address(0) + "/24 iifname != \"v-cl\"");
     }
 
     public void open() {

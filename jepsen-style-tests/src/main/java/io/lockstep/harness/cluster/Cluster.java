@@ -64,7 +64,7 @@ public final class Cluster implements AutoCloseable {
     private final RunResources run;
     private final Spec spec;
     private final String token;
-    private final PartitionableNetwork hosts;
+    private final PartitionableNetwork network;
     private final List<ServerKind.Address> addresses;
     private final FaultInjectorSet injectors;
     private final ClusterHealthPoller health;
@@ -87,11 +87,12 @@ public final class Cluster implements AutoCloseable {
         this.run = run;
         this.spec = spec;
         this.token = "jepsen-" + run.path().getFileName() + "-" + System.nanoTime();
-        this.hosts = spec.features().contains(ClusterFeature.RELAYS)
+        this.network = spec.features().contains(ClusterFeature.RELAYS)
                 ? new RelayNetwork(run, spec.nodes(), node -> member(node).pids())
                 : new NamespaceNetwork(run, spec.nodes());
-        this.addresses =
-                IntStream.rangeClosed(1, spec.nodes()).mapToObj(hosts::address).toList();
+        this.addresses = IntStream.rangeClosed(1, spec.nodes())
+                .mapToObj(network::address)
+                .toList();
         this.injectors = new FaultInjectorSet(spec.features(), run);
         this.health = new ClusterHealthPoller(addresses, this::isAlive);
         this.readPauses = new ReadPauseController(run.path(), members);
@@ -124,14 +125,14 @@ public final class Cluster implements AutoCloseable {
 
     /** The lock makes the shutdown hook wait, so that it misses no member. */
     private synchronized void build() throws IOException {
-        hosts.up();
+        network.up();
         injectors.install(spec.nodes());
         ResultFileOwnership.folder(spec.logFolder());
         for (ServerKind.Address address : addresses) {
             int node = members.size() + 1;
             NodeDisk disk = injectors.disk(address.name());
             MemberProcess.Program program = new MemberProcess.Program(
-                    injectors.commandPrefix(node, hosts.commandPrefix(node)),
+                    injectors.commandPrefix(node, network.commandPrefix(node)),
                     spec.kind().command(launch(address, disk, false)),
                     injectors.environment(address.name()));
             members.add(new MemberProcess(address, program, spec.logFolder().resolve(address.name() + ".log"), disk));
@@ -181,7 +182,7 @@ public final class Cluster implements AutoCloseable {
         return spec.features().contains(ClusterFeature.SHARING);
     }
 
-    RunResources folder() {
+    RunResources resources() {
         return run;
     }
 
@@ -231,12 +232,12 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns an admin client for this node. */
-    public AdminClient operator(int node) {
+    public AdminClient admin(int node) {
         return new AdminClient(host(node) + ":" + CLIENT_PORT, AdminClient.TIMEOUT);
     }
 
     /** Returns an admin client for requests about sites. It calls the leader, or node 1 if there is no leader. */
-    public AdminClient siteOperator() {
+    public AdminClient siteAdmin() {
         return new AdminClient(clientTarget(health.leader().orElse(1)), AdminClient.SITE_TIMEOUT);
     }
 
@@ -289,15 +290,15 @@ public final class Cluster implements AutoCloseable {
                 .filter(link -> link.from() != link.to() && isCut.test(link.from(), link.to()))
                 .toList();
         cut = Set.copyOf(links);
-        hosts.cut(links);
-        List<PartitionableNetwork.Link> open = hosts.notCut(links);
+        network.cut(links);
+        List<PartitionableNetwork.Link> open = network.notCut(links);
         return open.isEmpty() ? ProblemList.NONE : ProblemList.of("packets still pass: " + open);
     }
 
     public ProblemList healNetwork() {
-        hosts.cut(List.of());
+        network.cut(List.of());
         cut = Set.of();
-        return hosts.isFullyConnected() ? ProblemList.NONE : ProblemList.of("something is still cut");
+        return network.isFullyConnected() ? ProblemList.NONE : ProblemList.of("something is still cut");
     }
 
     /** Returns whether the current cuts keep a node from exchanging packets with a majority. */
@@ -434,7 +435,7 @@ public final class Cluster implements AutoCloseable {
     /** Asks a node to compact the history up to a revision. */
     public void compact(int node, long revision) {
         compactions.add(new RequestedCompaction(revision, System.nanoTime()));
-        operator(node).ask(client -> client.maintenance().compact(revision, false));
+        admin(node).ask(client -> client.maintenance().compact(revision, false));
     }
 
     /** Records that, since the given time, members may lack the history before this revision. */
@@ -501,7 +502,7 @@ public final class Cluster implements AutoCloseable {
         }
         health.close();
         members.forEach(MemberProcess::retire);
-        hosts.close();
+        network.close();
         try {
             run.remove();
         } catch (IOException | RuntimeException e) {

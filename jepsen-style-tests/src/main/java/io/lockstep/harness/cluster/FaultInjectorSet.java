@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class FaultInjectorSet {
     private final Set<ClusterFeature> features;
     private final RunResources run;
-    private @Nullable PacketFaultInjector links;
+    private @Nullable PacketFaultInjector packetFaults;
     private @Nullable ClockFaultInjector clocks;
-    private @Nullable FsyncFaultInjector syncs;
+    private @Nullable FsyncFaultInjector fsyncFaults;
     private @Nullable SlowSyncInjector slowSyncs;
     private @Nullable SlowLinkInjector slowLinks;
     private @Nullable PeerTraffic traffic;
@@ -41,9 +41,9 @@ public final class FaultInjectorSet {
     /** Installs the injectors. Call it after the hosts are up and before the first member starts. */
     void install(int nodes) throws IOException {
         if (features.contains(ClusterFeature.LINKS)) {
-            links = new PacketFaultInjector(run);
+            packetFaults = new PacketFaultInjector(run);
             for (int node = 1; node <= nodes; node++) {
-                links.insert(node);
+                packetFaults.insert(node);
             }
         }
         if (features.contains(ClusterFeature.SLOW_LINKS)) {
@@ -52,7 +52,7 @@ public final class FaultInjectorSet {
         }
         slowSyncs = features.contains(ClusterFeature.SLOW_SYNCS) ? new SlowSyncInjector(run.path(), nodes) : null;
         clocks = features.contains(ClusterFeature.CLOCKS) ? new ClockFaultInjector(run.path()) : null;
-        syncs = features.contains(ClusterFeature.SYNCS) ? new FsyncFaultInjector(run.path()) : null;
+        fsyncFaults = features.contains(ClusterFeature.SYNCS) ? new FsyncFaultInjector(run.path()) : null;
     }
 
     /** @throws IOException if these features need privileges that this process lacks */
@@ -60,14 +60,15 @@ public final class FaultInjectorSet {
         if (features.contains(ClusterFeature.DISKS) && !UserNamespace.suffix().isEmpty()) {
             throw new IOException("disk faults need root, to mount file systems");
         }
-        boolean packetFaults = features.contains(ClusterFeature.LINKS) || features.contains(ClusterFeature.SLOW_LINKS);
-        if (features.contains(ClusterFeature.STANDBY) || packetFaults) {
+        boolean hasPacketFaults =
+                features.contains(ClusterFeature.LINKS) || features.contains(ClusterFeature.SLOW_LINKS);
+        if (features.contains(ClusterFeature.STANDBY) || hasPacketFaults) {
             RequiredProgram.require(RequiredProgram.of(List.of())); // their absence may be the reason for relays
         }
         if (features.containsAll(Set.of(ClusterFeature.STANDBY, ClusterFeature.RELAYS))) {
             throw new IOException("two sites need network namespaces, not relays: run as root, without --relays");
         }
-        if (packetFaults && features.contains(ClusterFeature.RELAYS)) {
+        if (hasPacketFaults && features.contains(ClusterFeature.RELAYS)) {
             throw new IOException("packet faults need network namespaces, not relays: run as root, without --relays");
         }
     }
@@ -102,23 +103,23 @@ public final class FaultInjectorSet {
         if (clocks != null) {
             libraries.add(clocks.library());
         }
-        if (syncs != null) {
-            libraries.add(syncs.library());
+        if (fsyncFaults != null) {
+            libraries.add(fsyncFaults.library());
         }
         environment.putAll(PreloadLibrary.environment(libraries, member));
         return environment;
     }
 
-    public PacketFaultInjector links() {
-        return installed(links, ClusterFeature.LINKS);
+    public PacketFaultInjector packetFaults() {
+        return installed(packetFaults, ClusterFeature.LINKS);
     }
 
     public ClockFaultInjector clocks() {
         return installed(clocks, ClusterFeature.CLOCKS);
     }
 
-    public FsyncFaultInjector syncs() {
-        return installed(syncs, ClusterFeature.SYNCS);
+    public FsyncFaultInjector fsyncFaults() {
+        return installed(fsyncFaults, ClusterFeature.SYNCS);
     }
 
     public SlowSyncInjector slowSyncs() {

@@ -93,9 +93,9 @@ public record MachineCapability(String name, boolean present, String detail) {
     /** Tries a packet delay. It uses the hosts that {@link #probeHosts} has created. */
     private static String probeLinks(RunResources run) throws IOException {
         RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.LINKS)));
-        PacketFaultInjector links = new PacketFaultInjector(run);
-        links.insert(1);
-        return links.inject(1, PacketFaultInjector.PacketFault.DELAY);
+        PacketFaultInjector packetFaults = new PacketFaultInjector(run);
+        packetFaults.insert(1);
+        return packetFaults.inject(1, PacketFaultInjector.PacketFault.DELAY);
     }
 
     /** Tries a far link, and counts its bytes. It uses the hosts that {@link #probeHosts} has created. */

@@ -33,7 +33,7 @@ public record NodeBackup(int node, Path file, BackupManifest manifest) {
         for (int node : cluster.nodes()) {
             Path file = fileOf(cluster, node);
             try (OfflineMemberState member = OfflineMemberState.read(
-                            cluster.data(node), cluster.folder().path());
+                            cluster.data(node), cluster.resources().path());
                     OutputStream out = Files.newOutputStream(file)) {
                 member.writeTo(out);
             }
@@ -53,7 +53,7 @@ public record NodeBackup(int node, Path file, BackupManifest manifest) {
     }
 
     private static Path fileOf(Cluster cluster, int node) {
-        return cluster.folder().path().resolve(cluster.name(node) + ".db");
+        return cluster.resources().path().resolve(cluster.name(node) + ".db");
     }
 
     private static NodeBackup checked(int node, Path file) throws IOException {

@@ -20,7 +20,7 @@ public record SharingSite(String name, Cluster cluster) {
 
     /** Returns the state of each prefix, in the order of {@link SharedPrefix}. */
     public List<ShareStatus> status() {
-        return cluster.siteOperator()
+        return cluster.siteAdmin()
                 .call(SharesGrpc::newBlockingStub, shares -> shares.status(ShareStatusRequest.getDefaultInstance()))
                 .getSharesList();
     }
@@ -47,6 +47,6 @@ public record SharingSite(String name, Cluster cluster) {
 
     private void change(SharedPrefix prefix, ChangeShareRequest.Builder change) {
         change.setPrefix(ByteString.copyFromUtf8(prefix.text()));
-        cluster.siteOperator().call(SharesGrpc::newBlockingStub, shares -> shares.change(change.build()));
+        cluster.siteAdmin().call(SharesGrpc::newBlockingStub, shares -> shares.change(change.build()));
     }
 }

@@ -42,7 +42,7 @@ public final class StandbySite implements AutoCloseable {
             return new StandbySite(
                     source,
                     cluster,
-                    InterSiteLink.between(source.folder(), source.size(), cluster.folder(), cluster.size()));
+                    InterSiteLink.between(source.resources(), source.size(), cluster.resources(), cluster.size()));
         } catch (IOException | RuntimeException e) {
             cluster.close();
             throw e;
@@ -65,7 +65,7 @@ public final class StandbySite implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (missing.isEmpty()) {
             try {
-                cluster.siteOperator().ask(client -> client.sites().follow(source.endpoints(), false));
+                cluster.siteAdmin().ask(client -> client.sites().follow(source.endpoints(), false));
                 return cluster.health().awaitReads(timeout);
             } catch (ClientException e) {
                 boolean ended = cluster.nodes().stream().noneMatch(cluster::isAlive);

@@ -21,12 +21,12 @@ public final class InterSiteLink {
 
     private final RunResources near;
     private final RunResources far;
-    private final PacketFaultInjector links;
+    private final PacketFaultInjector packetFaults;
 
     private InterSiteLink(RunResources near, RunResources far) {
         this.near = near;
         this.far = far;
-        this.links = new PacketFaultInjector(near);
+        this.packetFaults = new PacketFaultInjector(near);
     }
 
     /** Joins two networks that are up. */
@@ -49,7 +49,7 @@ public final class InterSiteLink {
                 "netns",
                 far.namespace("sw"));
         Shell.run("ip", "-n", far.namespace("sw"), "link", "set", PLUG, "master", "br0", "up");
-        siteLink.links.insert(NUMBER);
+        siteLink.packetFaults.insert(NUMBER);
         keepClientsOut(near, PacketFaultInjector.outer(NUMBER));
         keepClientsOut(far, PLUG);
         route(near, nearNodes, far);
@@ -105,13 +105,13 @@ public final class InterSiteLink {
 
     /** Delays packets by 40 ms in each direction. Returns an empty string, or a problem if no delay is measured. */
     public String slowDown() throws IOException {
-        return links.inject(NUMBER, PacketFaultInjector.PacketFault.DELAY, 1, far.address(1));
+        return packetFaults.inject(NUMBER, PacketFaultInjector.PacketFault.DELAY, 1, far.address(1));
     }
 
     /** Undoes any cut or delay. Returns an empty string, or a problem if no packet passes. */
     public String restore() throws IOException {
         set("up");
-        links.restore(NUMBER);
+        packetFaults.restore(NUMBER);
         List.of(near, far).forEach(run -> nft(run, "flush chain bridge cable calls\n"));
         for (int attempt = 0; attempt < RESTORE_ATTEMPTS; attempt++) {
             if (passes()) {

@@ -25,7 +25,7 @@ public final class AckChecker {
     private static final String NAME = "acks";
 
     private final CheckerInput input;
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private int judgedReads;
 
     /** The outcomes of the {@code accepted} and {@code all} writes, and the members that were reported as missing. */
@@ -45,7 +45,7 @@ public final class AckChecker {
         checker.checkAll();
         checker.checkQuorum();
         Counts counts = count(input.history());
-        return checker.findings.result(
+        return checker.violations.result(
                 NAME,
                 String.format(
                         "all: %d writes everywhere, %d with members missing, %d stale reads judged;"
@@ -160,7 +160,7 @@ public final class AckChecker {
         }
         judgedReads++;
         if (read.known().revision() < newest.known().revision()) {
-            findings.violation(
+            violations.violation(
                     "not everywhere: %s lacks %s",
                     read.describe(input.originNanos()), newest.describe(input.originNanos()));
         }
@@ -172,7 +172,7 @@ public final class AckChecker {
                 && read.action() instanceof Action.Read
                 && read.action().key().equals(write.action().key())
                 && read.known().versions().isEmpty()) {
-            findings.violation(
+            violations.violation(
                     "not everywhere: %s does not find %s",
                     read.describe(input.originNanos()), write.describe(input.originNanos()));
         }
@@ -185,9 +185,9 @@ public final class AckChecker {
                 continue;
             }
             if (ending.lacks(operation)) {
-                findings.violation("lost: %s", operation.describe(input.originNanos()));
+                violations.violation("lost: %s", operation.describe(input.originNanos()));
             } else if (!ending.tellsOf(operation)) {
-                findings.inconclusive("no final read covers %s", operation.describe(input.originNanos()));
+                violations.inconclusive("no final read covers %s", operation.describe(input.originNanos()));
             }
         }
     }

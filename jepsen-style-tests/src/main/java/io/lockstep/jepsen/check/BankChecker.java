@@ -18,23 +18,23 @@ public final class BankChecker {
 
     /** @param overdraft whether an account may be below zero */
     public static CheckResult check(List<Audit> audits, long total, boolean overdraft) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         for (Audit audit : audits) {
             long sum = audit.balances().values().stream()
                     .mapToLong(Long::longValue)
                     .sum();
             if (sum != total) {
-                findings.violation("the accounts hold %d instead of %d: %s", sum, total, audit.label());
+                violations.violation("the accounts hold %d instead of %d: %s", sum, total, audit.label());
             }
             audit.balances().forEach((account, balance) -> {
                 if (balance < 0 && !overdraft) {
-                    findings.violation("%s holds %d: %s", account, balance, audit.label());
+                    violations.violation("%s holds %d: %s", account, balance, audit.label());
                 }
             });
         }
         if (audits.isEmpty()) {
-            findings.inconclusive("nobody read the accounts");
+            violations.inconclusive("nobody read the accounts");
         }
-        return findings.result(NAME, audits.size() + " audits, each with a sum of " + total);
+        return violations.result(NAME, audits.size() + " audits, each with a sum of " + total);
     }
 }

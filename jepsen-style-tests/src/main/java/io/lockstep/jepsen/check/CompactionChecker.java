@@ -21,7 +21,7 @@ public final class CompactionChecker {
     private CompactionChecker() {}
 
     public static CheckResult check(List<Operation> history, long originNanos) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         List<Operation> compactions = new ArrayList<>();
         List<Operation> reads = new ArrayList<>();
         for (Operation operation : history) {
@@ -40,27 +40,28 @@ public final class CompactionChecker {
                                 && each.returnedNanos() < read.invokedNanos()
                                 && forgets(each, revision))
                         .findFirst()
-                        .ifPresent(each -> findings.violation(
+                        .ifPresent(each -> violations.violation(
                                 "read after its compaction: %s after %s",
                                 read.describe(originNanos), each.describe(originNanos)));
                 continue;
             }
             String error = Objects.requireNonNull(read.error());
             if (error.contains(FUTURE)) {
-                findings.violation("refused as a future revision, although it existed: %s", read.describe(originNanos));
+                violations.violation(
+                        "refused as a future revision, although it existed: %s", read.describe(originNanos));
             } else if (error.contains(COMPACTED)) {
                 refused++;
                 if (compactions.stream()
                         .noneMatch(each -> each.invokedNanos() < read.returnedNanos() && forgets(each, revision))) {
-                    findings.violation(
+                    violations.violation(
                             "refused as compacted, without such a compaction: %s", read.describe(originNanos));
                 }
             }
         }
         if (refused == 0 && !compactions.isEmpty()) {
-            findings.inconclusive("no read was refused as compacted");
+            violations.inconclusive("no read was refused as compacted");
         }
-        return findings.result(
+        return violations.result(
                 NAME,
                 compactions.size() + " compactions, " + reads.size() + " reads of old revisions, " + refused
                         + " of them refused as compacted");

@@ -17,24 +17,24 @@ public final class ConvergenceChecker {
     public record MemberState(EventLog log, long hash) {}
 
     public static CheckResult check(Map<Integer, MemberState> members) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         TreeMap<Integer, MemberState> sorted = new TreeMap<>(members);
         if (sorted.isEmpty()) {
-            findings.inconclusive("no member could be asked");
-            return findings.result(NAME, "no members");
+            violations.inconclusive("no member could be asked");
+            return violations.result(NAME, "no members");
         }
         int first = sorted.firstKey();
         MemberState expected = sorted.firstEntry().getValue();
         sorted.tailMap(first, false).forEach((node, state) -> {
             EventLog.difference(expected.log(), state.log())
-                    .ifPresent(text -> findings.violation("the logs of n%d and n%d differ: %s", first, node, text));
+                    .ifPresent(text -> violations.violation("the logs of n%d and n%d differ: %s", first, node, text));
             if (expected.hash() != state.hash()) {
-                findings.violation(
+                violations.violation(
                         "the hashes of n%d and n%d differ at revision %d: %d and %d",
                         first, node, expected.log().lastRevision(), expected.hash(), state.hash());
             }
         });
-        return findings.result(
+        return violations.result(
                 NAME, members.size() + " members at revision " + expected.log().lastRevision());
     }
 }

@@ -26,7 +26,7 @@ public final class CounterChecker {
 
     /** @param calls the calls that took effect, and as open calls those that may have */
     public static CheckResult check(List<TimedCall<Use>> calls) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         List<Moment> answered = new ArrayList<>();
         List<Moment> tried = new ArrayList<>();
         for (TimedCall<Use> call : calls) {
@@ -46,14 +46,14 @@ public final class CounterChecker {
                 long low = least.before(call.invokedNanos());
                 long high = most.before(call.returnedNanos());
                 if (read.value() < low || read.value() > high) {
-                    findings.violation("%d was read, not %d to %d: %s", read.value(), low, high, call.label());
+                    violations.violation("%d was read, not %d to %d: %s", read.value(), low, high, call.label());
                 }
             }
         }
         if (reads == 0) {
-            findings.inconclusive("nobody read the number");
+            violations.inconclusive("nobody read the number");
         }
-        return findings.result(NAME, tried.size() + " additions, " + reads + " reads");
+        return violations.result(NAME, tried.size() + " additions, " + reads + " reads");
     }
 
     /** The running total of amounts over time. */

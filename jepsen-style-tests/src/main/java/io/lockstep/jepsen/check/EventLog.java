@@ -86,40 +86,41 @@ public final class EventLog {
      * Checks the rules of any log: revisions have no gaps, and each key's revisions and version follow from its
      * previous state.
      */
-    void checkRules(ViolationCollector findings) {
+    void checkRules(ViolationCollector violations) {
         for (long revision = 2; revision <= lastRevision; revision++) {
             if (at(revision).isEmpty()) {
-                findings.violation("revision %d changed nothing: revisions rise only with a change", revision);
+                violations.violation("revision %d changed nothing: revisions rise only with a change", revision);
             }
         }
         byRevision
                 .headMap(2L, false)
                 .keySet()
-                .forEach(revision -> findings.violation("a change at revision %d: the first one is 2", revision));
+                .forEach(revision -> violations.violation("a change at revision %d: the first one is 2", revision));
         byRevision
                 .tailMap(lastRevision, false)
                 .keySet()
-                .forEach(revision ->
-                        findings.violation("a change at revision %d, but the store is at %d", revision, lastRevision));
+                .forEach(revision -> violations.violation(
+                        "a change at revision %d, but the store is at %d", revision, lastRevision));
         byRevision.forEach((revision, changes) -> {
             if (changes.stream().map(Change::key).distinct().count() != changes.size()) {
-                findings.violation("revision %d changes a key twice", revision);
+                violations.violation("revision %d changes a key twice", revision);
             }
         });
         byKey.forEach((key, changes) -> {
             KeyVersion before = null;
             for (Change change : changes.values()) {
-                checkStep(key, before, change, findings);
+                checkStep(key, before, change, violations);
                 before = change.after();
             }
         });
     }
 
-    private static void checkStep(String key, @Nullable KeyVersion before, Change change, ViolationCollector findings) {
+    private static void checkStep(
+            String key, @Nullable KeyVersion before, Change change, ViolationCollector violations) {
         KeyVersion after = change.after();
         if (after == null) {
             if (before == null) {
-                findings.violation("revision %d deletes %s, which was not there", change.revision(), key);
+                violations.violation("revision %d deletes %s, which was not there", change.revision(), key);
             }
             return;
         }
@@ -129,7 +130,7 @@ public final class EventLog {
                 && after.createRevision() == created
                 && after.version() == version;
         if (!numbers || !after.key().equals(key)) {
-            findings.violation(
+            violations.violation(
                     "revision %d puts %s as %s, expected create revision %d and version %d",
                     change.revision(), key, after, created, version);
         }

@@ -26,7 +26,7 @@ public final class PromotionLossChecker {
     private final PromotionHistoryRewriter promotions;
     private final EventLog log;
     private final long originNanos;
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private int listed;
     private int acknowledged;
 
@@ -46,7 +46,7 @@ public final class PromotionLossChecker {
             List<Operation> history, PromotionHistoryRewriter promotions, EventLog log, long originNanos) {
         PromotionLossChecker checker = new PromotionLossChecker(history, promotions, log, originNanos);
         promotions.all().forEach(checker::judge);
-        return checker.findings.result(
+        return checker.violations.result(
                 NAME,
                 String.format(
                         "%d promotions; %d changes listed as lost, %d of them acknowledged",
@@ -83,18 +83,18 @@ public final class PromotionLossChecker {
      */
     private void judge(Operation operation, Promotion promotion, Map<Long, List<Lost>> byRevision) {
         if (!promotion.isOfOldPrimary(operation)) {
-            findings.violation(
+            violations.violation(
                     "the new primary used a revision that the old one may have used for something else: %s",
                     text(operation));
         } else if (operation.changedStore()) {
             if (operation.invokedNanos() > promotion.endedNanos()) {
-                findings.violation(
+                violations.violation(
                         "the old primary accepted a write although it knew that another site had taken over: %s",
                         text(operation));
             }
             List<Lost> changes = byRevision.getOrDefault(operation.known().revision(), List.of());
             if (!isEffectOf(operation.action(), changes)) {
-                findings.violation("lost, and listed as %s: %s", changes, text(operation));
+                violations.violation("lost, and listed as %s: %s", changes, text(operation));
             }
         }
     }
@@ -119,7 +119,7 @@ public final class PromotionLossChecker {
                 .filter(Operation::effectIsOpen)
                 .anyMatch(operation -> isEffectOf(operation.action(), changes));
         if (!known) {
-            findings.violation("listed as lost, but no client wrote it: %s", changes);
+            violations.violation("listed as lost, but no client wrote it: %s", changes);
         }
     }
 
@@ -132,7 +132,7 @@ public final class PromotionLossChecker {
                         .filter(Objects::nonNull)
                         .anyMatch(there -> there.key().equals(change.key())
                                 && there.value().equals(after.value()))) {
-            findings.violation("listed as lost, and the new primary has it: %s", change);
+            violations.violation("listed as lost, and the new primary has it: %s", change);
         }
     }
 
@@ -143,7 +143,7 @@ public final class PromotionLossChecker {
             Optional<KeyVersion> expected = since.getOrDefault(change.key(), log.stateAt(change.key(), shared));
             Optional<KeyVersion> before = Optional.ofNullable(change.before()).map(promotions::renumbered);
             if (!before.equals(expected)) {
-                findings.violation("wrong previous value in %s, expected %s", change, expected);
+                violations.violation("wrong previous value in %s, expected %s", change, expected);
             }
             since.put(change.key(), Optional.ofNullable(change.after()).map(promotions::renumbered));
         }

@@ -44,18 +44,18 @@ public final class RegisterChecker {
                             operation.describe(originNanos))));
             judged += uses.isEmpty() ? 0 : 1;
         }
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         LinearizabilitySearch<RegisterModel.State, RegisterModel.Use> checker =
                 new LinearizabilitySearch<>(new RegisterModel(), budgetPerKey);
         byKey.forEach((key, calls) -> {
             LinearizabilitySearch.Judgement judgement = checker.judge(calls);
             switch (judgement.verdict()) {
                 case VALID -> {}
-                case UNKNOWN -> findings.inconclusive("key %s: %s", key, judgement.explanation());
-                case INVALID -> findings.violation("key %s: %s", key, judgement.explanation());
+                case UNKNOWN -> violations.inconclusive("key %s: %s", key, judgement.explanation());
+                case INVALID -> violations.violation("key %s: %s", key, judgement.explanation());
             }
         });
-        return findings.result(NAME, judged + " operations on " + byKey.size() + " keys");
+        return violations.result(NAME, judged + " operations on " + byKey.size() + " keys");
     }
 
     /** Translates an operation into one register operation for each key that it touches. */

@@ -39,7 +39,7 @@ public final class RevisionOrderChecker {
     private final EventLog log;
     private final long originNanos;
     private final Predicate<String> byOthers;
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     /** The operation that caused each revision. */
     private final Map<Long, Operation> causes = new HashMap<>();
     /** By operation index: the highest revision that was answered before the operation began. */
@@ -63,13 +63,13 @@ public final class RevisionOrderChecker {
     }
 
     private CheckResult run() {
-        log.checkRules(findings);
+        log.checkRules(violations);
         checkUniqueValues();
         computeFloors();
         history.forEach(this::checkAcknowledged);
         resolveUnknownWrites();
         explainTheRest();
-        return findings.result(
+        return violations.result(
                 NAME,
                 "linearizability in the order of revisions: " + history.size() + " operations against "
                         + (log.lastRevision() - 1) + " revisions");
@@ -80,7 +80,7 @@ public final class RevisionOrderChecker {
         for (Operation operation : history) {
             operation.action().puts().forEach((key, value) -> {
                 if (!written.add(key + '\0' + value)) {
-                    findings.inconclusive("value %s was written twice: writes cannot be told apart", value);
+                    violations.inconclusive("value %s was written twice: writes cannot be told apart", value);
                 }
             });
         }
@@ -118,7 +118,7 @@ public final class RevisionOrderChecker {
         }
         long revision = operation.known().revision();
         if (revision < 1 || revision > log.lastRevision()) {
-            findings.violation("revision %d never existed: %s", revision, text(operation));
+            violations.violation("revision %d never existed: %s", revision, text(operation));
             return;
         }
         if (operation.action() instanceof Action.Compact) {
@@ -134,11 +134,11 @@ public final class RevisionOrderChecker {
     private void checkWrite(Operation operation, long revision) {
         Operation other = causes.putIfAbsent(revision, operation);
         if (other != null) {
-            findings.violation("revision %d was given twice: %s and %s", revision, text(other), text(operation));
+            violations.violation("revision %d was given twice: %s and %s", revision, text(other), text(operation));
             return;
         }
         if (revision <= floorOf(operation)) {
-            findings.violation(
+            violations.violation(
                     "a write at revision %d, but %d was answered before it began: %s",
                     revision, floorOf(operation), text(operation));
         }
@@ -159,12 +159,12 @@ public final class RevisionOrderChecker {
                                 .allMatch(change -> change.after() != null
                                         && change.after().value().equals(puts.get(change.key())));
         if (!same) {
-            findings.violation("the log has %s for %s", changes, text(operation));
+            violations.violation("the log has %s for %s", changes, text(operation));
         }
         action.conditions().forEach((key, value) -> {
             Optional<String> before = log.stateAt(key, revision - 1).map(KeyVersion::value);
             if (!before.equals(value)) {
-                findings.violation(
+                violations.violation(
                         "a transaction took effect, but %s held %s: %s",
                         key, before.orElse("nothing"), text(operation));
             }
@@ -174,7 +174,7 @@ public final class RevisionOrderChecker {
     private void checkRead(Operation operation, long revision) {
         boolean stale = isStale(operation.action());
         if (!stale && revision < floorOf(operation)) {
-            findings.violation(
+            violations.violation(
                     "stale: revision %d was answered before it began: %s", floorOf(operation), text(operation));
         }
         checkState(operation, operation.action() instanceof Action.ReadAt readAt ? readAt.atRevision() : revision);
@@ -184,7 +184,7 @@ public final class RevisionOrderChecker {
                         .allMatch(entry -> log.stateAt(entry.getKey(), revision)
                                 .map(KeyVersion::value)
                                 .equals(entry.getValue()))) {
-            findings.violation("a transaction failed although its conditions held: %s", text(operation));
+            violations.violation("a transaction failed although its conditions held: %s", text(operation));
         }
     }
 
@@ -197,7 +197,7 @@ public final class RevisionOrderChecker {
         Answer answer = operation.known();
         List<KeyVersion> expected = expectedAnswer(operation.action(), revision);
         if (!expected.equals(answer.versions())) {
-            findings.violation(
+            violations.violation(
                     "at revision %d the answer differs, expected %s, got %s: %s",
                     revision, brief(expected), brief(answer.versions()), text(operation));
         }
@@ -221,7 +221,7 @@ public final class RevisionOrderChecker {
         }
         puts.values().stream()
                 .filter(same -> same.size() > 1)
-                .forEach(same -> findings.violation("one write took effect %d times: %s", same.size(), same));
+                .forEach(same -> violations.violation("one write took effect %d times: %s", same.size(), same));
         for (Operation operation : history) {
             boolean told = operation.outcome() == Outcome.OK && !operation.effectIsOpen();
             if (!told) {
@@ -238,7 +238,8 @@ public final class RevisionOrderChecker {
     private void resolve(Operation operation, long revision) {
         if (operation.outcome() == Outcome.FAIL) {
             causes.putIfAbsent(revision, operation);
-            findings.violation("reported as failed, but the log has it at revision %d: %s", revision, text(operation));
+            violations.violation(
+                    "reported as failed, but the log has it at revision %d: %s", revision, text(operation));
         } else {
             checkWrite(operation, revision);
         }
@@ -268,7 +269,7 @@ public final class RevisionOrderChecker {
             if (change.after() == null && !candidates.isEmpty() && floorOf(candidates.get(0)) < change.revision()) {
                 causes.put(change.revision(), candidates.remove(0));
             } else {
-                findings.violation("no operation explains this change: %s", change);
+                violations.violation("no operation explains this change: %s", change);
             }
         }
     }

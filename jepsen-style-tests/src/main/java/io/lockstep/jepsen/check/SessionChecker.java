@@ -26,7 +26,7 @@ public final class SessionChecker {
     private static final String NAME = "session";
 
     private final long originNanos;
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private int reads;
     private int afterOwnWrite;
     private int elsewhere;
@@ -66,7 +66,7 @@ public final class SessionChecker {
                     .add(operation);
         }
         sessions.values().forEach(checker::judge);
-        return checker.findings.result(
+        return checker.violations.result(
                 NAME,
                 String.format(
                         "%d sessions, %d reads, %d of them after an own write, %d after a change of member",
@@ -99,7 +99,7 @@ public final class SessionChecker {
         }
         Answer answer = operation.known();
         if (before != null && answer.revision() < seen.revision) {
-            findings.violation(
+            violations.violation(
                     "%s: %s after %s",
                     before.action().mutates() ? "does not see its own write" : "sees less than before",
                     operation.describe(originNanos),
@@ -113,7 +113,7 @@ public final class SessionChecker {
         List<KeyVersion> versions = operation.known().versions();
         if (versions.isEmpty()) {
             if (expected != null) {
-                findings.violation(
+                violations.violation(
                         "%s is gone, number %d was there: %s", read.key(), expected, operation.describe(originNanos));
             }
             return;
@@ -124,7 +124,8 @@ public final class SessionChecker {
         }
         long found = number(value);
         if (expected != null && found < expected) {
-            findings.violation("value number %d after number %d: %s", found, expected, operation.describe(originNanos));
+            violations.violation(
+                    "value number %d after number %d: %s", found, expected, operation.describe(originNanos));
         }
         seen.numbers.put(read.key(), found);
     }

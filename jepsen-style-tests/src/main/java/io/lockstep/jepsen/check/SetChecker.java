@@ -51,27 +51,27 @@ public final class SetChecker {
     }
 
     public static CheckResult check(List<Operation> history, String prefix, long originNanos) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         Map<String, Element> elements = new HashMap<>();
         List<Operation> scans = new ArrayList<>();
         for (Operation operation : history) {
             if (operation.action() instanceof Action.Write
                     && operation.action().key().startsWith(prefix)) {
                 if (elements.put(operation.action().key(), new Element(operation)) != null) {
-                    findings.inconclusive(
+                    violations.inconclusive(
                             "element %s was added twice", operation.action().key());
                 }
             } else if (isJudged(operation, prefix)) {
                 scans.add(operation);
             }
         }
-        scans.forEach(scan -> learn(scan, elements, findings, originNanos));
+        scans.forEach(scan -> learn(scan, elements, violations, originNanos));
         scans.sort(Comparator.comparingLong(Operation::invokedNanos));
         for (Operation scan : scans) {
             findMissing(scan, elements.values());
         }
-        elements.values().forEach(element -> report(element, scans, findings, originNanos));
-        return findings.result(NAME, elements.size() + " elements, " + scans.size() + " scans");
+        elements.values().forEach(element -> report(element, scans, violations, originNanos));
+        return violations.result(NAME, elements.size() + " elements, " + scans.size() + " scans");
     }
 
     private static boolean isJudged(Operation operation, String prefix) {
@@ -82,20 +82,20 @@ public final class SetChecker {
     }
 
     private static void learn(
-            Operation scan, Map<String, Element> elements, ViolationCollector findings, long originNanos) {
+            Operation scan, Map<String, Element> elements, ViolationCollector violations, long originNanos) {
         Set<String> shown = new HashSet<>();
         for (KeyVersion version : scan.known().versions()) {
             Element element = elements.get(version.key());
             if (!shown.add(version.key())) {
-                findings.violation("duplicate %s in %s", version.key(), scan.describe(originNanos));
+                violations.violation("duplicate %s in %s", version.key(), scan.describe(originNanos));
             } else if (element == null) {
-                findings.violation("phantom %s, never added, in %s", version.key(), scan.describe(originNanos));
+                violations.violation("phantom %s, never added, in %s", version.key(), scan.describe(originNanos));
             } else if (element.write.outcome() == Outcome.FAIL) {
-                findings.violation(
+                violations.violation(
                         "phantom: refused %s is in %s",
                         element.write.describe(originNanos), scan.describe(originNanos));
             } else if (scan.returnedNanos() < element.write.invokedNanos()) {
-                findings.violation(
+                violations.violation(
                         "phantom: %s is already in %s",
                         element.write.describe(originNanos), scan.describe(originNanos));
             } else {
@@ -120,18 +120,20 @@ public final class SetChecker {
         }
     }
 
-    private static void report(Element element, List<Operation> scans, ViolationCollector findings, long originNanos) {
+    private static void report(
+            Element element, List<Operation> scans, ViolationCollector violations, long originNanos) {
         Operation last = scans.isEmpty() ? null : scans.get(scans.size() - 1);
         if (element.firstMissing != null) {
             boolean lost = element.lastMissing == last;
-            findings.violation(
+            violations.violation(
                     "%s: %s, missing from %d scans, first from %s",
                     lost ? "lost" : "stale",
                     element.write.describe(originNanos),
                     element.missing,
                     element.firstMissing.describe(originNanos));
         } else if (element.write.outcome() == Outcome.OK && element.lastPresent == null) {
-            findings.inconclusive("acknowledged, but no later scan covers it: %s", element.write.describe(originNanos));
+            violations.inconclusive(
+                    "acknowledged, but no later scan covers it: %s", element.write.describe(originNanos));
         }
     }
 }

@@ -20,7 +20,7 @@ public final class StalenessChecker {
     private final TrueStaleness staleness;
     private final long originNanos;
     private final boolean clockBeyond;
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private final List<Age> ages = new ArrayList<>();
     private int judged;
     private int understated;
@@ -41,7 +41,7 @@ public final class StalenessChecker {
      */
     public static CheckResult check(List<Operation> history, long originNanos, boolean clockBeyond) {
         StalenessChecker checker = judged(history, originNanos, clockBeyond);
-        return checker.findings.result(
+        return checker.violations.result(
                 NAME,
                 clockBeyond
                         ? "BOUNDS NOT JUDGED, as a clock was wrong by more than --max-clock-drift: "
@@ -68,12 +68,12 @@ public final class StalenessChecker {
         Consistency consistency = read.action().consistency();
         boolean mayBeStale = consistency != Consistency.LINEARIZABLE;
         if (read.action() instanceof Action.ReadSince since && answer.revision() < since.minRevision()) {
-            findings.violation("not the revision that was asked for: %s", read.describe(originNanos));
+            violations.violation("not the revision that was asked for: %s", read.describe(originNanos));
         }
         if (answer.stalenessMillis() == Answer.UNPROVEN) {
             unproven += mayBeStale ? 1 : 0;
             if (consistency.isBounded()) {
-                findings.violation("a bounded read came without a bound: %s", read.describe(originNanos));
+                violations.violation("a bounded read came without a bound: %s", read.describe(originNanos));
             }
             return;
         }
@@ -83,14 +83,14 @@ public final class StalenessChecker {
             ages.add(new Age(read.invokedNanos(), answer.stalenessMillis(), trueNanos / NANOS_PER_MILLI));
         }
         if (consistency.isBounded() && answer.stalenessMillis() > Consistency.BOUND_MILLIS) {
-            findings.violation(
+            violations.violation(
                     "at most %d ms were asked for, %d ms given: %s",
                     Consistency.BOUND_MILLIS, answer.stalenessMillis(), read.describe(originNanos));
         }
         if (trueNanos > answer.stalenessMillis() * NANOS_PER_MILLI) {
             understated++;
             if (!clockBeyond) {
-                findings.violation(
+                violations.violation(
                         "said to be at most %d ms stale, and is %.3f ms: revision %d was acknowledged before that: %s",
                         answer.stalenessMillis(),
                         trueNanos / NANOS_PER_MILLI,

@@ -43,7 +43,7 @@ public enum ClientLibrary {
     /** @throws IllegalArgumentException if the name is unknown; the message lists the valid names */
     public static ClientLibrary parse(String label) {
         return Arrays.stream(values())
-                .filter(driver -> driver.label().equals(label))
+                .filter(library -> library.label().equals(label))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("no client " + label + ": choose from "
                         + Arrays.stream(values()).map(ClientLibrary::label).toList()));

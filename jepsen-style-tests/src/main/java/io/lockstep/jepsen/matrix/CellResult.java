@@ -36,16 +36,16 @@ public record CellResult(
     /** The system property in which the {@code kv} script passes its own path. */
     private static final String LAUNCHER = "kv.launcher";
 
-    static CellResult of(MatrixCell cell, RunResult outcomes) {
+    static CellResult of(MatrixCell cell, RunResult runResult) {
         return new CellResult(
                 cell.workload(),
                 cell.faults(),
                 cell.seed(),
-                outcomes.verdict(),
-                outcomes.history().size(),
-                (int) outcomes.faults().stream().filter(FaultRecord::effective).count(),
-                outcomes.options().command(),
-                outcomes.results().stream()
+                runResult.verdict(),
+                runResult.history().size(),
+                (int) runResult.faults().stream().filter(FaultRecord::effective).count(),
+                runResult.options().command(),
+                runResult.results().stream()
                         .filter(result -> result.verdict() != Verdict.VALID)
                         .flatMap(result -> result.problems().stream().map(problem -> result.checker() + ": " + problem))
                         .findFirst()

@@ -118,9 +118,9 @@ public final class FaultMatrix {
                     long seed = (long) SEEDS * (round + 1) + 100L * row + group.ordinal();
                     MatrixCell cell = MatrixCell.of(workload, group.label(), seconds(group), seed);
                     boolean withFive = group == Group.RING || (cells.size() + round) % FIVE_EVERY == 0;
-                    ClientLibrary driver =
+                    ClientLibrary library =
                             WorkloadCatalog.runsOn(workload, DRIVERS.get((cells.size() + round) % DRIVERS.size()));
-                    cells.add((withFive ? cell.withNodes(5) : cell).withDriver(driver));
+                    cells.add((withFive ? cell.withNodes(5) : cell).withDriver(library));
                 }
             }
         }

@@ -23,7 +23,7 @@ public record MatrixCell(
         int seconds,
         long seed,
         int nodes,
-        ClientLibrary driver,
+        ClientLibrary library,
         boolean staleAsLinearizable,
         String foundBy) {
     private static final int RATE = 200;
@@ -35,16 +35,16 @@ public record MatrixCell(
     /** Returns a variant that passes stale reads off as linearizable ones, and so must fail. */
     MatrixCell withStaleAsLinearizable() {
         return new MatrixCell(
-                workload, faults, seconds, seed, nodes, driver, true, "linearizability|certificate|session");
+                workload, faults, seconds, seed, nodes, library, true, "linearizability|certificate|session");
     }
 
     /** Returns a variant for a faulty server, which one of these checkers must detect. */
     MatrixCell foundBy(String checkers) {
-        return new MatrixCell(workload, faults, seconds, seed, nodes, driver, staleAsLinearizable, checkers);
+        return new MatrixCell(workload, faults, seconds, seed, nodes, library, staleAsLinearizable, checkers);
     }
 
     MatrixCell withNodes(int count) {
-        return new MatrixCell(workload, faults, seconds, seed, count, driver, staleAsLinearizable, foundBy);
+        return new MatrixCell(workload, faults, seconds, seed, count, library, staleAsLinearizable, foundBy);
     }
 
     MatrixCell withDriver(ClientLibrary other) {
@@ -59,7 +59,7 @@ public record MatrixCell(
                 seed,
                 nodes,
                 RATE,
-                driver,
+                library,
                 server,
                 staleAsLinearizable,
                 results);

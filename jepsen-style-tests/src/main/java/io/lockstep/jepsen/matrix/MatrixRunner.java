@@ -34,9 +34,9 @@ public record MatrixRunner(ServerKind server, Path results, Consumer<String> pro
         CellResult result;
         boolean asExpected = false;
         try {
-            RunResult outcomes = TestRun.run(cell.options(server, results), line -> {});
-            result = CellResult.of(cell, outcomes);
-            asExpected = cell.isMetBy(outcomes.results());
+            RunResult runResult = TestRun.run(cell.options(server, results), line -> {});
+            result = CellResult.of(cell, runResult);
+            asExpected = cell.isMetBy(runResult.results());
         } catch (IOException | IllegalStateException e) {
             result = CellResult.broken(cell, String.valueOf(e.getMessage()));
         }

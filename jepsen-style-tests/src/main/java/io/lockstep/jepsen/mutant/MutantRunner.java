@@ -61,7 +61,7 @@ public record MutantRunner(Path results) {
         List<Double> seconds = new ArrayList<>();
         String by = "";
         for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-            RunResult outcomes = run(new TestOptions(
+            RunResult runResult = run(new TestOptions(
                     mutant.workload(),
                     FaultKind.parse(mutant.faults()),
                     Duration.ofSeconds(mutant.seconds()),
@@ -72,12 +72,12 @@ public record MutantRunner(Path results) {
                     server,
                     false,
                     folder));
-            Optional<CheckResult> objection = outcomes.results().stream()
+            Optional<CheckResult> objection = runResult.results().stream()
                     .filter(result -> result.verdict() == Verdict.INVALID
                             && mutant.checkers().matcher(result.checker()).matches())
                     .findFirst();
             if (objection.isPresent()) {
-                seconds.add(secondsToDetection(objection.get(), outcomes));
+                seconds.add(secondsToDetection(objection.get(), runResult));
                 by = by.isEmpty()
                         ? objection.get().checker() + ": "
                                 + objection.get().problems().get(0)
@@ -112,19 +112,19 @@ public record MutantRunner(Path results) {
     }
 
     /** Returns when the bug was first revealed. A problem that names no operations counts as the whole run. */
-    private static double secondsToDetection(CheckResult objection, RunResult outcomes) {
+    private static double secondsToDetection(CheckResult objection, RunResult runResult) {
         return objection.problems().stream()
                 .map(Operation::namedIn)
                 .filter(named -> !named.isEmpty())
-                .mapToDouble(named -> lastReturn(named, outcomes))
+                .mapToDouble(named -> lastReturn(named, runResult))
                 .min()
-                .orElse(outcomes.options().time().toSeconds());
+                .orElse(runResult.options().time().toSeconds());
     }
 
-    private static double lastReturn(Set<Integer> named, RunResult outcomes) {
-        return outcomes.history().stream()
+    private static double lastReturn(Set<Integer> named, RunResult runResult) {
+        return runResult.history().stream()
                 .filter(operation -> named.contains(operation.index()))
-                .mapToDouble(operation -> (operation.returnedNanos() - outcomes.originNanos()) / 1e9)
+                .mapToDouble(operation -> (operation.returnedNanos() - runResult.originNanos()) / 1e9)
                 .max()
                 .orElse(0);
     }

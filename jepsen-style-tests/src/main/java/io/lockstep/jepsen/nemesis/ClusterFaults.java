@@ -73,7 +73,7 @@ final class ClusterFaults {
     /** Asks the node {@code other} whether {@code node} is in the list of members. */
     private static boolean isMember(Cluster cluster, int other, int node) {
         return cluster
-                .operator(other)
+                .admin(other)
                 .ask(client -> client.cluster().members(Consistency.linearizable()))
                 .getMembersList()
                 .stream()
@@ -138,7 +138,7 @@ final class ClusterFaults {
         cluster.recordRemoval(node, System.nanoTime());
         return retryWithin(TIMEOUT, "n" + node + " was not removed", () -> {
             if (isMember(cluster, other, node)) {
-                cluster.operator(other).ask(client -> client.cluster().remove(member));
+                cluster.admin(other).ask(client -> client.cluster().remove(member));
             }
             return true;
         });
@@ -152,7 +152,7 @@ final class ClusterFaults {
     static ProblemList rejoin(Cluster cluster, int other, int node) throws IOException {
         String added = retryWithin(TIMEOUT, "n" + node + " was not added", () -> {
             if (!isMember(cluster, other, node)) {
-                cluster.operator(other).ask(client -> client.cluster().add(List.of(cluster.peerUrl(node)), false));
+                cluster.admin(other).ask(client -> client.cluster().add(List.of(cluster.peerUrl(node)), false));
             }
             return true;
         });
@@ -200,7 +200,7 @@ final class ClusterFaults {
                     if (cluster.health().leader().equals(Optional.of(next))) {
                         return true;
                     }
-                    cluster.operator(FaultTarget.leader(cluster))
+                    cluster.admin(FaultTarget.leader(cluster))
                             .ask(client -> client.maintenance()
                                     .moveLeader(client.endpoints().get(0), member));
                     return false;
@@ -246,7 +246,7 @@ final class ClusterFaults {
                     int leader = FaultTarget.leader(cluster);
                     long revision = lastDeletion(cluster, leader, Collections.min(revisions));
                     cluster.compact(leader, revision);
-                    boolean gone = isCompacted(cluster.operator(leader), revision - 1);
+                    boolean gone = isCompacted(cluster.admin(leader), revision - 1);
                     return gone
                             ? ProblemList.NONE
                             : ProblemList.of("revision " + (revision - 1) + " can still be read");
@@ -254,13 +254,13 @@ final class ClusterFaults {
                 () -> ProblemList.NONE);
     }
 
-    private static boolean isCompacted(AdminClient operator, long revision) {
+    private static boolean isCompacted(AdminClient admin, long revision) {
         RangeRequest read = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("k"))
                 .setRevision(revision)
                 .build();
         try {
-            operator.ask(client -> client.raw().range(read));
+            admin.ask(client -> client.raw().range(read));
             return false;
         } catch (ClientException e) {
             if (e.code() == Status.Code.OUT_OF_RANGE) {
@@ -290,7 +290,7 @@ final class ClusterFaults {
             @Override
             ProblemList comeBack(Fault apart) throws IOException {
                 cluster.allowExit(nodes);
-                nodes.forEach(node -> cluster.injectors().syncs().crash(cluster.name(node), point, LIVE_STATE));
+                nodes.forEach(node -> cluster.injectors().fsyncFaults().crash(cluster.name(node), point, LIVE_STATE));
                 return apart.end()
                         .and(ProcessFaults.awaitCrash(cluster, nodes, point))
                         .and(ProcessFaults.restoreSyncs(cluster, nodes))
@@ -309,22 +309,22 @@ final class ClusterFaults {
                 int node = nodes.get(0);
                 List<Integer> others =
                         cluster.nodes().stream().filter(other -> other != node).toList();
-                SnapshotCorruption damage = new SnapshotCorruption(cluster, others, way);
+                SnapshotCorruption corruption = new SnapshotCorruption(cluster, others, way);
                 long refusedBefore = timesPrinted(cluster, node, ARRIVED_DAMAGED);
                 ProblemList problems;
                 try {
-                    damage.inflict();
+                    corruption.inflict();
                 } finally {
                     problems = apart.end();
                 }
                 try {
                     problems = problems.and(
                             retryWithin(REFUSAL, "n" + node + " accepted a damaged snapshot, or was sent none", () -> {
-                                damage.inflict();
+                                corruption.inflict();
                                 return timesPrinted(cluster, node, ARRIVED_DAMAGED) > refusedBefore;
                             }));
                 } finally {
-                    damage.repair();
+                    corruption.repair();
                 }
                 return problems.and(awaitInstalled());
             }

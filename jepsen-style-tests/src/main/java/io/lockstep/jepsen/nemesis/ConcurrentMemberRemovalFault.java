@@ -51,7 +51,7 @@ final class ConcurrentMemberRemovalFault implements Fault {
         leaving.forEach(node -> members.put(node, ClusterFaults.member(cluster, node)));
         cluster.allowExit(leaving);
         long sentNanos = System.nanoTime();
-        KvClient client = cluster.operator(asked).connect();
+        KvClient client = cluster.admin(asked).connect();
         members.forEach((node, member) ->
                 removals.put(node, client.cluster().remove(member).handle((response, failure) -> outcomeOf(failure))));
         var unused = CompletableFuture.allOf(removals.values().toArray(CompletableFuture<?>[]::new))

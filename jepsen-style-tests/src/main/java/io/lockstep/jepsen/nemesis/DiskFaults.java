@@ -57,16 +57,15 @@ final class DiskFaults {
     private static String disarm(Cluster cluster) {
         for (int attempt = 0; attempt < DISARM_ATTEMPTS; attempt++) {
             Wait.millis(DISARM_RETRY_MILLIS);
-            AdminClient operator = cluster.operator(1 + attempt % cluster.size());
+            AdminClient admin = cluster.admin(1 + attempt % cluster.size());
             try {
                 boolean ready = cluster.health().awaitReady(Nemesis.RECOVERY).isEmpty();
                 List<AlarmMember> alarms =
-                        operator.ask(client -> client.maintenance().alarms()).getAlarmsList();
+                        admin.ask(client -> client.maintenance().alarms()).getAlarmsList();
                 if (ready && alarms.isEmpty()) {
                     return "";
                 }
-                alarms.forEach(
-                        alarm -> operator.ask(client -> client.maintenance().disarm(alarm)));
+                alarms.forEach(alarm -> admin.ask(client -> client.maintenance().disarm(alarm)));
             } catch (ClientException e) {
                 // The members have only just restarted, so try again.
             }
@@ -110,7 +109,7 @@ final class DiskFaults {
         return Fault.of(
                 () -> {
                     cluster.allowExit(nodes);
-                    nodes.forEach(node -> cluster.injectors().syncs().fail(cluster.name(node)));
+                    nodes.forEach(node -> cluster.injectors().fsyncFaults().fail(cluster.name(node)));
                     return ProblemList.NONE;
                 },
                 () -> ProcessFaults.restoreSyncs(cluster, nodes).and(cluster.start(nodes)));

@@ -18,7 +18,7 @@ final class LastReplicaLossFault implements Fault {
     private final Cluster cluster;
     private final List<Integer> down;
     private final Fault behind;
-    private final DataCorruptionFault damage;
+    private final DataCorruptionFault corruption;
 
     private interface Harm {
         DataCorruptionFault to(Cluster cluster, List<Integer> nodes);
@@ -28,7 +28,7 @@ final class LastReplicaLossFault implements Fault {
         int minority = (all.size() - 1) / 2;
         this.cluster = cluster;
         this.behind = NetworkFaults.partition(cluster, all.subList(0, minority));
-        this.damage = harm.to(cluster, all.subList(minority, minority + 1));
+        this.corruption = harm.to(cluster, all.subList(minority, minority + 1));
         this.down = all.subList(minority + 1, all.size());
     }
 
@@ -51,20 +51,20 @@ final class LastReplicaLossFault implements Fault {
         // Kill the nodes before healing the partition: the partitioned nodes must not get the newest writes from
         // anybody.
         ProblemList problems = cluster.kill(down)
-                .and(damage.killAndCorrupt())
+                .and(corruption.killAndCorrupt())
                 .and(behind.end())
-                .and(damage.startCorrupted());
+                .and(corruption.startCorrupted());
         Wait.millis(TEMPTING_MILLIS);
         return problems;
     }
 
     @Override
     public ProblemList end() throws IOException {
-        return cluster.start(down).and(damage.end());
+        return cluster.start(down).and(corruption.end());
     }
 
     @Override
     public String detail() {
-        return damage.detail();
+        return corruption.detail();
     }
 }

@@ -30,7 +30,7 @@ final class LostChangesReader implements WatchListener {
     }
 
     /** Returns the changes from one revision to another, both included, with the previous values. */
-    static List<Promotion.Lost> read(AdminClient operator, long from, long to) throws IOException {
+    static List<Promotion.Lost> read(AdminClient admin, long from, long to) throws IOException {
         if (from > to) {
             return List.of();
         }
@@ -41,10 +41,10 @@ final class LostChangesReader implements WatchListener {
                 .setPrevKv(true)
                 .build();
         LostChangesReader changes = new LostChangesReader(to);
-        try (KvClient client = operator.connect()) {
+        try (KvClient client = admin.connect()) {
             var unused = client.raw().watch(request, changes); // closing the client ends the watch
             return changes.all
-                    .orTimeout(operator.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(admin.timeout().toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
             throw new IOException("cannot read revisions " + from + " to " + to + ": " + e.getCause(), e);

@@ -37,7 +37,7 @@ public final class Nemesis {
     private static final long QUIET_POLL_MILLIS = 20;
 
     private final Cluster cluster;
-    private final FaultSchedule plan;
+    private final FaultSchedule schedule;
     private final Consumer<FaultRecord> done;
     private final LongPredicate clientWroteSince;
     private final List<Promotion> promotions = new ArrayList<>();
@@ -50,9 +50,10 @@ public final class Nemesis {
      * @param clientWroteSince whether a client has sent a write after this {@link System#nanoTime}, and got it
      *     acknowledged
      */
-    public Nemesis(Cluster cluster, FaultSchedule plan, Consumer<FaultRecord> done, LongPredicate clientWroteSince) {
+    public Nemesis(
+            Cluster cluster, FaultSchedule schedule, Consumer<FaultRecord> done, LongPredicate clientWroteSince) {
         this.cluster = cluster;
-        this.plan = plan;
+        this.schedule = schedule;
         this.done = done;
         this.clientWroteSince = clientWroteSince;
     }
@@ -67,7 +68,7 @@ public final class Nemesis {
 
     /** Like {@link #run(long)}, but begins no further fault once the clients have ended. */
     public void run(long originNanos, BooleanSupplier clientsEnded) {
-        for (FaultSchedule.Step step : plan.steps()) {
+        for (FaultSchedule.Step step : schedule.steps()) {
             long quietMillis = Math.max(QUIET_MILLIS, step.atMillis() - (System.nanoTime() - originNanos) / 1_000_000);
             if (Wait.until(Duration.ofMillis(quietMillis), QUIET_POLL_MILLIS, clientsEnded)) {
                 return;

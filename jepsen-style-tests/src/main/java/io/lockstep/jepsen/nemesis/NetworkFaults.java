@@ -86,13 +86,13 @@ final class NetworkFaults {
             @Override
             public ProblemList begin() throws IOException {
                 return ProblemList.ofEach(
-                        nodes, node -> cluster.injectors().links().inject(node, fault));
+                        nodes, node -> cluster.injectors().packetFaults().inject(node, fault));
             }
 
             @Override
             public ProblemList end() throws IOException {
                 for (int node : nodes) {
-                    cluster.injectors().links().restore(node);
+                    cluster.injectors().packetFaults().restore(node);
                 }
                 return ProblemList.NONE;
             }

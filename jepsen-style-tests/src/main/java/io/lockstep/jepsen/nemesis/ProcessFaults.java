@@ -73,7 +73,7 @@ final class ProcessFaults {
         return (cluster, nodes) -> Fault.of(
                 () -> {
                     cluster.allowExit(nodes);
-                    nodes.forEach(node -> cluster.injectors().syncs().crash(cluster.name(node), point));
+                    nodes.forEach(node -> cluster.injectors().fsyncFaults().crash(cluster.name(node), point));
                     return ProblemList.of(awaitCrash(cluster, nodes, point));
                 },
                 () -> restoreSyncs(cluster, nodes).and(cluster.start(nodes)));
@@ -90,7 +90,8 @@ final class ProcessFaults {
     }
 
     static ProblemList restoreSyncs(Cluster cluster, List<Integer> nodes) throws IOException {
-        return ProblemList.ofEach(nodes, node -> cluster.injectors().syncs().restore(cluster.name(node)));
+        return ProblemList.ofEach(
+                nodes, node -> cluster.injectors().fsyncFaults().restore(cluster.name(node)));
     }
 
     /**

@@ -144,12 +144,12 @@ final class SiteFailoverFault implements Fault {
         String listed =
                 ClusterFaults.retryWithin(Nemesis.RECOVERY, "the old primary does not list the lost changes", () -> {
                     lost = LostChangesReader.read(
-                            cluster.siteOperator(), sharedRevision + 1, StandbyFaults.revision(cluster));
+                            cluster.siteAdmin(), sharedRevision + 1, StandbyFaults.revision(cluster));
                     return true;
                 });
         String follows = ClusterFaults.retryWithin(Nemesis.RECOVERY, "the old primary does not follow", () -> {
             if (StandbyFaults.role(cluster) != Role.FOLLOWS) {
-                cluster.siteOperator().ask(client -> client.sites().follow(standby.endpoints(), true));
+                cluster.siteAdmin().ask(client -> client.sites().follow(standby.endpoints(), true));
             }
             return true;
         });

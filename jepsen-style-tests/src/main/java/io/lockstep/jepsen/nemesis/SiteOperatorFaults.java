@@ -47,12 +47,12 @@ final class SiteOperatorFaults {
         long beganNanos = System.nanoTime();
         return Fault.of(() -> startEmpty(standby), () -> {
             ProblemList problems;
-            AdminClient operator =
+            AdminClient admin =
                     new AdminClient(standby.host(1) + ":" + ClientPortFirewall.OPERATOR_PORT, AdminClient.SITE_TIMEOUT);
             try {
                 String follows =
                         ClusterFaults.retryWithin(Nemesis.RECOVERY, "the empty standby does not follow", () -> {
-                            operator.ask(client -> client.sites().follow(cluster.endpoints(), false));
+                            admin.ask(client -> client.sites().follow(cluster.endpoints(), false));
                             return true;
                         });
                 problems = ProblemList.of(follows).and(awaitReadsOfOperator(standby));

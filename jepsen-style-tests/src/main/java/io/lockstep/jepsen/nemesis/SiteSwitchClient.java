@@ -15,10 +15,10 @@ import java.util.function.Function;
  * The single steps of a switch between sites, and the full record of a site. The Java client offers neither, but
  * faults have to stop a switch halfway. Each call is tried once, and fails with a {@code StatusRuntimeException}.
  */
-record SiteSwitchClient(AdminClient operator) {
+record SiteSwitchClient(AdminClient admin) {
     /** Returns a client for the site's current leader. */
     static SiteSwitchClient of(Cluster site) {
-        return new SiteSwitchClient(site.siteOperator());
+        return new SiteSwitchClient(site.siteAdmin());
     }
 
     SiteStatusResponse status() {
@@ -37,6 +37,6 @@ record SiteSwitchClient(AdminClient operator) {
     }
 
     private <T> T call(Function<SitesBlockingStub, T> call) {
-        return operator.call(SitesGrpc::newBlockingStub, call);
+        return admin.call(SitesGrpc::newBlockingStub, call);
     }
 }

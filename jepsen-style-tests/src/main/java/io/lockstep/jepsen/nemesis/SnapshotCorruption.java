@@ -40,7 +40,7 @@ final class SnapshotCorruption {
             try {
                 Optional<Path> table = newestTable(cluster.data(node).resolve(SNAPSHOTS));
                 if (table.isPresent() && !damaged.containsKey(table.get())) {
-                    damaged.put(table.get(), damage(table.get()));
+                    damaged.put(table.get(), corruption(table.get()));
                 }
             } catch (NoSuchFileException | UncheckedIOException e) {
                 // The node has just deleted that snapshot: there is a newer one.
@@ -59,7 +59,7 @@ final class SnapshotCorruption {
         }
     }
 
-    private FileCorruption damage(Path table) throws IOException {
+    private FileCorruption corruption(Path table) throws IOException {
         // Replace the file by a copy first, because it is a hard link that the live state shares.
         Path copy = table.resolveSibling(table.getFileName() + ".copy");
         Files.copy(table, copy, StandardCopyOption.REPLACE_EXISTING);

@@ -142,7 +142,7 @@ final class StandbyFaults {
     /** Returns how many full copies the standby's members have made since they were started. */
     private static long copies(Cluster standby) {
         return standby.nodes().stream()
-                .mapToLong(node -> new SiteSwitchClient(standby.operator(node))
+                .mapToLong(node -> new SiteSwitchClient(standby.admin(node))
                         .status()
                         .getLink()
                         .getCopies())

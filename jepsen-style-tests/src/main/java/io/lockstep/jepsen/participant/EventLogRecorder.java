@@ -84,8 +84,8 @@ public final class EventLogRecorder implements AutoCloseable {
         List<EventLog> logs = watchers.stream()
                 .filter(watcher -> watcher.next() > lastRevision)
                 .map(watcher -> watcher.record(lastRevision).told())
-                .filter(told -> told.stream().noneMatch(each -> each instanceof WatchMessage.Canceled))
-                .map(told -> new EventLog(changes(told), lastRevision))
+                .filter(messages -> messages.stream().noneMatch(each -> each instanceof WatchMessage.Canceled))
+                .map(messages -> new EventLog(changes(messages), lastRevision))
                 .toList();
         if (logs.isEmpty()) {
             throw new IllegalStateException("no watch received all changes before they were compacted");
@@ -96,7 +96,7 @@ public final class EventLogRecorder implements AutoCloseable {
     private static List<EventLog.Change> changes(List<WatchMessage> all) {
         return all.stream()
                 .filter(WatchMessage.Events.class::isInstance)
-                .flatMap(told -> ((WatchMessage.Events) told).events().stream())
+                .flatMap(message -> ((WatchMessage.Events) message).events().stream())
                 .map(WatchMessage.ReceivedEvent::change)
                 .toList();
     }

@@ -31,38 +31,38 @@ final class LeaseChecker {
 
     private final EventLog log;
     private final Map<String, Long> goneNanos;
-    private final CheckerTolerances leeway;
-    private final ViolationCollector findings = new ViolationCollector();
+    private final CheckerTolerances tolerances;
+    private final ViolationCollector violations = new ViolationCollector();
     private int expired;
     private int revoked;
     private long latestNanos;
 
-    private LeaseChecker(EventLog log, Map<String, Long> goneNanos, CheckerTolerances leeway) {
+    private LeaseChecker(EventLog log, Map<String, Long> goneNanos, CheckerTolerances tolerances) {
         this.log = log;
         this.goneNanos = goneNanos;
-        this.leeway = leeway;
+        this.tolerances = tolerances;
     }
 
     /** @param watches watches of all leased keys; the first one to see a deletion gives the time of that deletion */
     static CheckResult check(
-            List<LeaseLifetime> lives, List<WatchRecord> watches, EventLog log, CheckerTolerances leeway) {
-        LeaseChecker checker = new LeaseChecker(log, firstDeletionTimes(watches), leeway);
-        lives.forEach(checker::judge);
+            List<LeaseLifetime> lifetimes, List<WatchRecord> watches, EventLog log, CheckerTolerances tolerances) {
+        LeaseChecker checker = new LeaseChecker(log, firstDeletionTimes(watches), tolerances);
+        lifetimes.forEach(checker::judge);
         if (checker.expired == 0) {
-            checker.findings.inconclusive("no lease was left to expire");
+            checker.violations.inconclusive("no lease was left to expire");
         }
-        return checker.findings.result(
+        return checker.violations.result(
                 NAME,
                 String.format(
                         "%d leases, %d expired, %d revoked; the latest %.1f s late",
-                        lives.size(), checker.expired, checker.revoked, checker.latestNanos / 1e9));
+                        lifetimes.size(), checker.expired, checker.revoked, checker.latestNanos / 1e9));
     }
 
     private static Map<String, Long> firstDeletionTimes(List<WatchRecord> watches) {
         Map<String, Long> first = new HashMap<>();
         for (WatchRecord watch : watches) {
-            for (WatchMessage told : watch.told()) {
-                if (told instanceof WatchMessage.Events events) {
+            for (WatchMessage message : watch.told()) {
+                if (message instanceof WatchMessage.Events events) {
                     events.events().stream()
                             .filter(seen -> seen.change().after() == null)
                             .forEach(seen -> first.merge(seen.change().key(), events.nanos(), Math::min));
@@ -72,25 +72,26 @@ final class LeaseChecker {
         return first;
     }
 
-    private void judge(LeaseLifetime life) {
-        Long gone = life.keys().stream().map(goneNanos::get).reduce(null, LeaseChecker::earlier);
-        List<ChartInterval> picture = life.picture(gone);
+    private void judge(LeaseLifetime lifetime) {
+        Long gone = lifetime.keys().stream().map(goneNanos::get).reduce(null, LeaseChecker::earlier);
+        List<ChartInterval> picture = lifetime.picture(gone);
         TreeSet<Long> deletions = new TreeSet<>();
-        for (String key : life.keys()) {
+        for (String key : lifetime.keys()) {
             Optional<Long> put = revisionOf(key, false);
             Optional<Long> deleted = revisionOf(key, true);
-            if (life.attached() && put.isEmpty()) {
-                findings.violation(picture, "%s was acknowledged, but is not in the log: %s", key, life);
+            if (lifetime.attached() && put.isEmpty()) {
+                violations.violation(picture, "%s was acknowledged, but is not in the log: %s", key, lifetime);
             } else if (put.isPresent() && deleted.isEmpty()) {
-                findings.violation(picture, "%s is still there, its lease never ended: %s", key, life);
+                violations.violation(picture, "%s is still there, its lease never ended: %s", key, lifetime);
             }
             deleted.ifPresent(deletions::add);
         }
         if (deletions.size() > 1) {
-            findings.violation(picture, "the keys of one lease were deleted at revisions %s: %s", deletions, life);
+            violations.violation(
+                    picture, "the keys of one lease were deleted at revisions %s: %s", deletions, lifetime);
         }
         if (gone != null) {
-            judgeTime(life, gone);
+            judgeTime(lifetime, gone);
         }
     }
 
@@ -105,17 +106,17 @@ final class LeaseChecker {
                 .findFirst();
     }
 
-    private void judgeTime(LeaseLifetime life, long gone) {
-        for (LeaseLifetime.Renewal renewal : life.renewals()) {
+    private void judgeTime(LeaseLifetime lifetime, long gone) {
+        for (LeaseLifetime.Renewal renewal : lifetime.renewals()) {
             if (renewal.alive() && renewal.sentNanos() > gone) {
-                findings.violation(
-                        life.picture(gone),
+                violations.violation(
+                        lifetime.picture(gone),
                         "renewed %.3f s after its keys were seen to be gone: %s",
                         (renewal.sentNanos() - gone) / 1e9,
-                        life);
+                        lifetime);
             }
         }
-        Long revoke = life.revokeSentNanos();
+        Long revoke = lifetime.revokeSentNanos();
         if (revoke != null && revoke <= gone) {
             revoked++;
             return;
@@ -123,19 +124,20 @@ final class LeaseChecker {
         expired++;
         long dueNanos = Long.MIN_VALUE;
         long longestNanos = 0;
-        for (LeaseLifetime.Renewal renewal : life.renewals()) {
+        for (LeaseLifetime.Renewal renewal : lifetime.renewals()) {
             if (renewal.alive() && renewal.sentNanos() <= gone) {
                 long ttlNanos = TimeUnit.SECONDS.toNanos(renewal.ttlSeconds());
-                long firstNanos = renewal.sentNanos() + leeway.shortest(ttlNanos);
+                long firstNanos = renewal.sentNanos() + tolerances.shortest(ttlNanos);
                 if (gone < firstNanos - GRAIN_NANOS) {
-                    findings.violation(life.picture(gone), "ended %.3f s early: %s", (firstNanos - gone) / 1e9, life);
+                    violations.violation(
+                            lifetime.picture(gone), "ended %.3f s early: %s", (firstNanos - gone) / 1e9, lifetime);
                 }
-                longestNanos = Math.max(longestNanos, leeway.longest(ttlNanos));
-                dueNanos = Math.max(dueNanos, renewal.receivedNanos() + leeway.longest(ttlNanos));
+                longestNanos = Math.max(longestNanos, tolerances.longest(ttlNanos));
+                dueNanos = Math.max(dueNanos, renewal.receivedNanos() + tolerances.longest(ttlNanos));
             }
         }
-        if (leeway.faultFreeNanos(dueNanos, gone) > longestNanos + LATE_NANOS) {
-            findings.violation(life.picture(gone), "ended %.3f s late: %s", (gone - dueNanos) / 1e9, life);
+        if (tolerances.faultFreeNanos(dueNanos, gone) > longestNanos + LATE_NANOS) {
+            violations.violation(lifetime.picture(gone), "ended %.3f s late: %s", (gone - dueNanos) / 1e9, lifetime);
         }
         latestNanos = Math.max(latestNanos, gone - dueNanos);
     }

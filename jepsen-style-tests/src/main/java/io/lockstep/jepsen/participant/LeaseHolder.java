@@ -46,7 +46,7 @@ final class LeaseHolder implements Runnable {
     private final Predicate<String> isGone;
     private final BooleanSupplier keepGoing;
     private final SplittableRandom random;
-    private final List<LeaseLifetime> lives = new ArrayList<>(); // written by this thread, read after it has ended
+    private final List<LeaseLifetime> lifetimes = new ArrayList<>(); // written by this thread, read after it has ended
 
     /** @param isGone returns whether a watch has seen the deletion of a key */
     LeaseHolder(
@@ -64,8 +64,8 @@ final class LeaseHolder implements Runnable {
         this.random = random;
     }
 
-    List<LeaseLifetime> lives() {
-        return lives;
+    List<LeaseLifetime> lifetimes() {
+        return lifetimes;
     }
 
     private Channel anyMember() {
@@ -111,7 +111,7 @@ final class LeaseHolder implements Runnable {
         if (isGone.test(keys.get(0))) {
             renew(id).ifPresent(renewals::add);
         }
-        lives.add(new LeaseLifetime(id, keys, attached, renewals, revokeSentNanos));
+        lifetimes.add(new LeaseLifetime(id, keys, attached, renewals, revokeSentNanos));
     }
 
     private static LeaseLifetime.Renewal last(List<LeaseLifetime.Renewal> renewals) {

@@ -49,20 +49,20 @@ public final class LeaseParticipant implements Participant {
     public void settle(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         holding.join(deadline);
-        List<LeaseLifetime> lives = lives();
+        List<LeaseLifetime> lifetimes = lifetimes();
         Wait.until(
                 Duration.ofNanos(deadline - System.nanoTime()),
                 TICK_MILLIS,
-                () -> lives.stream().allMatch(this::isOver));
+                () -> lifetimes.stream().allMatch(this::isOver));
     }
 
-    private List<LeaseLifetime> lives() {
-        return holders.stream().flatMap(holder -> holder.lives().stream()).toList();
+    private List<LeaseLifetime> lifetimes() {
+        return holders.stream().flatMap(holder -> holder.lifetimes().stream()).toList();
     }
 
     /** Returns whether all keys of a lease are gone. If their put was not acknowledged, they may never have existed. */
-    private boolean isOver(LeaseLifetime life) {
-        return life.keys().stream().allMatch(key -> isGone(key) || !(life.attached() || wasPut(key)));
+    private boolean isOver(LeaseLifetime lifetime) {
+        return lifetime.keys().stream().allMatch(key -> isGone(key) || !(lifetime.attached() || wasPut(key)));
     }
 
     private boolean wasPut(String key) {
@@ -80,7 +80,7 @@ public final class LeaseParticipant implements Participant {
     public ParticipantHistory history() {
         List<WatchRecord> records =
                 watchers.stream().map(watcher -> watcher.close(dueTo)).toList();
-        return new ParticipantHistory(ParticipantHistory.Kind.LEASES, records, lives(), List.of());
+        return new ParticipantHistory(ParticipantHistory.Kind.LEASES, records, lifetimes(), List.of());
     }
 
     @Override

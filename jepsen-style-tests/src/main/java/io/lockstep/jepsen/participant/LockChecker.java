@@ -27,18 +27,18 @@ final class LockChecker {
     private static final long GRAIN_NANOS = 10_000_000;
 
     private final EventLog log;
-    private final CheckerTolerances leeway;
-    private final ViolationCollector findings = new ViolationCollector();
+    private final CheckerTolerances tolerances;
+    private final ViolationCollector violations = new ViolationCollector();
     private int refused;
     private int overlaps;
 
-    private LockChecker(EventLog log, CheckerTolerances leeway) {
+    private LockChecker(EventLog log, CheckerTolerances tolerances) {
         this.log = log;
-        this.leeway = leeway;
+        this.tolerances = tolerances;
     }
 
-    static CheckResult check(List<LockHold> holds, EventLog log, CheckerTolerances leeway) {
-        LockChecker checker = new LockChecker(log, leeway);
+    static CheckResult check(List<LockHold> holds, EventLog log, CheckerTolerances tolerances) {
+        LockChecker checker = new LockChecker(log, tolerances);
         Map<String, List<LockHold>> byLock = new TreeMap<>();
         for (LockHold hold : holds) {
             byLock.computeIfAbsent(hold.lock(), lock -> new ArrayList<>()).add(hold);
@@ -50,9 +50,9 @@ final class LockChecker {
             checker.checkFence(lock);
         });
         if (holds.isEmpty()) {
-            checker.findings.inconclusive("nobody ever got a lock");
+            checker.violations.inconclusive("nobody ever got a lock");
         }
-        return checker.findings.result(
+        return checker.violations.result(
                 NAME,
                 String.format(
                         "%d holds, %d overlaps of two holders, %d writes refused after a loss",
@@ -64,13 +64,13 @@ final class LockChecker {
             LockHold first = byToken.get(i);
             for (LockHold next : byToken.subList(i + 1, byToken.size())) {
                 if (next.token() == first.token()) {
-                    findings.violation(picture(first, next), "two holders with one token: %s and %s", first, next);
+                    violations.violation(picture(first, next), "two holders with one token: %s and %s", first, next);
                 }
-                if (next.acquiredNanos() < first.exclusiveUntilNanos(leeway) - GRAIN_NANOS) {
-                    findings.violation(
+                if (next.acquiredNanos() < first.exclusiveUntilNanos(tolerances) - GRAIN_NANOS) {
+                    violations.violation(
                             picture(first, next),
                             "acquired %.3f s before the previous holder could have lost it: %s after %s",
-                            (first.exclusiveUntilNanos(leeway) - next.acquiredNanos()) / 1e9,
+                            (first.exclusiveUntilNanos(tolerances) - next.acquiredNanos()) / 1e9,
                             next,
                             first);
                 }
@@ -81,7 +81,7 @@ final class LockChecker {
 
     private List<ChartInterval> picture(LockHold first, LockHold next) {
         return Stream.of(first, next)
-                .flatMap(hold -> hold.picture(leeway).stream())
+                .flatMap(hold -> hold.picture(tolerances).stream())
                 .toList();
     }
 
@@ -103,13 +103,13 @@ final class LockChecker {
                 boolean there = values.contains(write.value());
                 boolean isRefused = write.outcome() == LockHold.Outcome.REFUSED;
                 if (there ? isRefused : write.outcome() == LockHold.Outcome.DONE) {
-                    findings.violation(hold.picture(leeway), "%s, but the log says otherwise: %s", write, hold);
+                    violations.violation(hold.picture(tolerances), "%s, but the log says otherwise: %s", write, hold);
                 }
-                if (isRefused && hold.releaseSentNanos() < hold.leaseEndNanos(leeway) - GRAIN_NANOS) {
-                    findings.violation(
-                            hold.picture(leeway),
+                if (isRefused && hold.releaseSentNanos() < hold.leaseEndNanos(tolerances) - GRAIN_NANOS) {
+                    violations.violation(
+                            hold.picture(tolerances),
                             "lost %.3f s early: %s was refused to %s",
-                            (hold.leaseEndNanos(leeway) - hold.releaseSentNanos()) / 1e9,
+                            (hold.leaseEndNanos(tolerances) - hold.releaseSentNanos()) / 1e9,
                             write,
                             hold);
                 }
@@ -127,7 +127,7 @@ final class LockChecker {
             }
             long token = Long.parseLong(after.value().substring(0, after.value().indexOf('.')));
             if (token < highest) {
-                findings.violation("holder %d wrote after holder %d had: %s", token, highest, change);
+                violations.violation("holder %d wrote after holder %d had: %s", token, highest, change);
             }
             highest = Math.max(highest, token);
         }

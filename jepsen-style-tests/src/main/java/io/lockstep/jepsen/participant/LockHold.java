@@ -36,9 +36,9 @@ record LockHold(
                 writes);
     }
 
-    List<ChartInterval> picture(CheckerTolerances leeway) {
+    List<ChartInterval> picture(CheckerTolerances tolerances) {
         return List.of(
-                new ChartInterval("lease of " + token, "lasts", leaseSentNanos, leaseEndNanos(leeway)),
+                new ChartInterval("lease of " + token, "lasts", leaseSentNanos, leaseEndNanos(tolerances)),
                 new ChartInterval("holder " + token, "has " + lock, acquiredNanos, releaseSentNanos));
     }
 
@@ -53,12 +53,12 @@ record LockHold(
     record Write(String value, Outcome outcome) {}
 
     /** Returns the earliest time at which the holder's lease may end. */
-    long leaseEndNanos(CheckerTolerances leeway) {
-        return leaseSentNanos + leeway.shortest(TimeUnit.SECONDS.toNanos(TTL_SECONDS));
+    long leaseEndNanos(CheckerTolerances tolerances) {
+        return leaseSentNanos + tolerances.shortest(TimeUnit.SECONDS.toNanos(TTL_SECONDS));
     }
 
     /** Returns the time until which this holder certainly had the lock, so that no other client may get it earlier. */
-    long exclusiveUntilNanos(CheckerTolerances leeway) {
-        return Math.min(releaseSentNanos, leaseEndNanos(leeway));
+    long exclusiveUntilNanos(CheckerTolerances tolerances) {
+        return Math.min(releaseSentNanos, leaseEndNanos(tolerances));
     }
 }

@@ -88,23 +88,26 @@ public record ParticipantHistory(
             .registerTypeHierarchyAdapter(WatchMessage.class, new WatchMessageJson())
             .create();
 
-    public List<CheckResult> check(EventLog log, CheckerTolerances leeway) {
+    public List<CheckResult> check(EventLog log, CheckerTolerances tolerances) {
         return switch (kind) {
-            case WATCHES -> List.of(WatchChecker.check(watches, log, leeway));
+            case WATCHES -> List.of(WatchChecker.check(watches, log, tolerances));
             case LEASES ->
-                List.of(LeaseChecker.check(leases, watches, log, leeway), WatchChecker.check(watches, log, leeway));
-            case LOCKS -> List.of(LockChecker.check(locks, log, leeway));
-            case RECIPES -> Objects.requireNonNull(recipes).check(log, leeway::shortest);
-            case NUMBERED -> List.of(Objects.requireNonNull(numbered).check(log, leeway::faultFreeNanos));
-            case MANAGED -> Objects.requireNonNull(managed).check(log, leeway::shortest);
+                List.of(
+                        LeaseChecker.check(leases, watches, log, tolerances),
+                        WatchChecker.check(watches, log, tolerances));
+            case LOCKS -> List.of(LockChecker.check(locks, log, tolerances));
+            case RECIPES -> Objects.requireNonNull(recipes).check(log, tolerances::shortest);
+            case NUMBERED -> List.of(Objects.requireNonNull(numbered).check(log, tolerances::faultFreeNanos));
+            case MANAGED -> Objects.requireNonNull(managed).check(log, tolerances::shortest);
         };
     }
 
     /** Saves the records with gzip, because many watches receive the same events. */
-    public static void write(Path file, List<ParticipantHistory> seen, CheckerTolerances leeway) throws IOException {
+    public static void write(Path file, List<ParticipantHistory> seen, CheckerTolerances tolerances)
+            throws IOException {
         try (Writer out =
                 new OutputStreamWriter(new GZIPOutputStream(Files.newOutputStream(file)), StandardCharsets.UTF_8)) {
-            GSON.toJson(new SavedFile(leeway, seen), out);
+            GSON.toJson(new SavedFile(tolerances, seen), out);
         }
     }
 
@@ -139,9 +142,9 @@ public record ParticipantHistory(
                 .collect(Collectors.toMap(Class::getSimpleName, Function.identity()));
 
         @Override
-        public JsonElement serialize(WatchMessage told, Type type, JsonSerializationContext context) {
-            JsonObject json = PLAIN.toJsonTree(told).getAsJsonObject();
-            json.addProperty(WHAT, told.getClass().getSimpleName());
+        public JsonElement serialize(WatchMessage message, Type type, JsonSerializationContext context) {
+            JsonObject json = PLAIN.toJsonTree(message).getAsJsonObject();
+            json.addProperty(WHAT, message.getClass().getSimpleName());
             return json;
         }
 

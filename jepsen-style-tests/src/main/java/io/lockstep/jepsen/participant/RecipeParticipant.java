@@ -23,25 +23,27 @@ public final class RecipeParticipant implements Participant {
 
     /** Starts {@link RecipeUserRunner} at the members' hosts, with all their keys below the prefix. */
     public static RecipeParticipant withOwnLeases(List<String> hosts, int port, String prefix, long seed) {
-        var users = new RecipeUserRunner(
+        var runner = new RecipeUserRunner(
                 hosts.stream().map(host -> host + ":" + port).toList(), prefix, seed);
-        return new RecipeParticipant(users::settle, () -> ParticipantHistory.ofRecipes(users.history()), users::close);
+        return new RecipeParticipant(
+                runner::settle, () -> ParticipantHistory.ofRecipes(runner.history()), runner::close);
     }
 
     /** Starts users of the mutex, the latch, the worker, {@code update} and {@code commitOnce}. */
     public static RecipeParticipant managed(List<String> hosts, int port, String prefix, long seed) {
-        var users = new ManagedRecipeRunner(
+        var runner = new ManagedRecipeRunner(
                 hosts.stream().map(host -> new InetSocketAddress(host, port)).toList(), prefix, seed);
-        return new RecipeParticipant(users::settle, () -> ParticipantHistory.ofManaged(users.history()), users::close);
+        return new RecipeParticipant(
+                runner::settle, () -> ParticipantHistory.ofManaged(runner.history()), runner::close);
     }
 
     /**
      * Wraps users of numbered writes, and closes them at the end. See {@link NumberedWriteRunner#history} for
      * {@code newTimelines}.
      */
-    public static RecipeParticipant numbered(NumberedWriteRunner users, boolean newTimelines) {
+    public static RecipeParticipant numbered(NumberedWriteRunner runner, boolean newTimelines) {
         return new RecipeParticipant(
-                users::settle, () -> ParticipantHistory.ofNumbered(users.history(newTimelines)), users::close);
+                runner::settle, () -> ParticipantHistory.ofNumbered(runner.history(newTimelines)), runner::close);
     }
 
     @Override

@@ -17,25 +17,25 @@ final class WatchChecker {
     private static final String NAME = "watch";
 
     private final EventLog log;
-    private final CheckerTolerances leeway;
+    private final CheckerTolerances tolerances;
 
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private int events;
     private int resumed;
     private int progress;
 
-    private WatchChecker(EventLog log, CheckerTolerances leeway) {
+    private WatchChecker(EventLog log, CheckerTolerances tolerances) {
         this.log = log;
-        this.leeway = leeway;
+        this.tolerances = tolerances;
     }
 
-    static CheckResult check(List<WatchRecord> records, EventLog log, CheckerTolerances leeway) {
-        WatchChecker checker = new WatchChecker(log, leeway);
+    static CheckResult check(List<WatchRecord> records, EventLog log, CheckerTolerances tolerances) {
+        WatchChecker checker = new WatchChecker(log, tolerances);
         records.forEach(checker::judge);
         if (checker.events == 0) {
-            checker.findings.inconclusive("no watch received any event");
+            checker.violations.inconclusive("no watch received any event");
         }
-        return checker.findings.result(
+        return checker.violations.result(
                 NAME,
                 String.format(
                         "%d watches, %d events, resumed %d times, %d progress notifications",
@@ -44,7 +44,7 @@ final class WatchChecker {
 
     private void judge(WatchRecord record) {
         Optional<String> wrong = new OneWatch(record).firstWrong();
-        wrong.ifPresent(text -> findings.violation("%s (%s): %s", record.name(), record.spec(), text));
+        wrong.ifPresent(text -> violations.violation("%s (%s): %s", record.name(), record.spec(), text));
     }
 
     /**
@@ -69,8 +69,8 @@ final class WatchChecker {
         }
 
         Optional<String> firstWrong() {
-            for (WatchMessage told : record.told()) {
-                Optional<String> wrong = wrongIn(told);
+            for (WatchMessage message : record.told()) {
+                Optional<String> wrong = wrongIn(message);
                 if (wrong.isPresent()) {
                     return wrong;
                 }
@@ -83,17 +83,17 @@ final class WatchChecker {
                     : Optional.empty();
         }
 
-        private Optional<String> wrongIn(WatchMessage told) {
-            if (told instanceof WatchMessage.Created answer) {
+        private Optional<String> wrongIn(WatchMessage message) {
+            if (message instanceof WatchMessage.Created answer) {
                 return created(answer);
             }
-            if (told instanceof WatchMessage.Events answer) {
+            if (message instanceof WatchMessage.Events answer) {
                 return events(answer);
             }
-            if (told instanceof WatchMessage.Progress answer) {
+            if (message instanceof WatchMessage.Progress answer) {
                 return progress(answer.revision());
             }
-            return told instanceof WatchMessage.Canceled canceled ? canceled(canceled) : Optional.empty();
+            return message instanceof WatchMessage.Canceled canceled ? canceled(canceled) : Optional.empty();
         }
 
         /**
@@ -103,7 +103,7 @@ final class WatchChecker {
             if (answer.compactRevision() <= Math.max(askedFrom, Math.max(lastRevision, lastProgress) + 1)) {
                 return Optional.of("was cancelled, although its next revision was not compacted: " + answer);
             }
-            if (!leeway.allowsCompactionTo(answer.compactRevision())) {
+            if (!tolerances.allowsCompactionTo(answer.compactRevision())) {
                 return Optional.of("was cancelled for a compaction that nobody asked for: " + answer);
             }
             while (next < due.size() && due.get(next).revision() < answer.compactRevision()) {
@@ -182,7 +182,7 @@ final class WatchChecker {
             KeyVersion expected = record.spec().before()
                     ? log.stateAt(change.key(), change.revision() - 1).orElse(null)
                     : null;
-            boolean forgotten = seen.before() == null && leeway.allowsMissingPrevKv(change, toldNanos, isFirst);
+            boolean forgotten = seen.before() == null && tolerances.allowsMissingPrevKv(change, toldNanos, isFirst);
             return forgotten || Objects.equals(seen.before(), expected)
                     ? Optional.empty()
                     : Optional.of("received the previous value " + seen.before() + " for " + change + ", expected "

@@ -20,25 +20,25 @@ final class BarrierChecker {
      * @param driftNanos how much earlier than its owner expects a lease may end, because of clock drift
      */
     static CheckResult check(List<BarrierVisit> visits, int parties, long driftNanos) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         for (BarrierVisit visit : visits) {
             List<BarrierVisit> near = visits.stream()
                     .filter(other -> other.enterNanos() <= visit.endNanos() && visit.enterNanos() <= other.endNanos())
                     .toList();
             if (visit.hasEntered() && !hadAll(visit, near, parties)) {
-                findings.violation(picture(near), "entered before all %d had arrived: %s", parties, visit);
+                violations.violation(picture(near), "entered before all %d had arrived: %s", parties, visit);
             }
             near.stream()
                     .filter(other -> visit.hasLeft() && isLeftBehind(other, visit, driftNanos))
-                    .forEach(other -> findings.violation(
+                    .forEach(other -> violations.violation(
                             picture(near), "left while another party was inside: %s; %s", visit, other));
         }
         long entered = visits.stream().filter(BarrierVisit::hasEntered).count();
         if (entered == 0) {
-            findings.inconclusive("no party ever entered the barrier");
+            violations.inconclusive("no party ever entered the barrier");
         }
         long left = visits.stream().filter(BarrierVisit::hasLeft).count();
-        return findings.result(NAME, String.format("%d visits, %d entered, %d left", visits.size(), entered, left));
+        return violations.result(NAME, String.format("%d visits, %d entered, %d left", visits.size(), entered, left));
     }
 
     /** Whether all parties may have been waiting at some moment during this party's call of {@code enter}. */

@@ -24,7 +24,7 @@ public final class CounterExactlyOnceChecker {
     }
 
     private static CheckResult checkIntervals(List<CounterCall> additions) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         List<CounterCall> answered = additions.stream()
                 .filter(each -> each.outcome() == Outcome.OK && each.amount() > 0)
                 .sorted(Comparator.comparingLong(CounterCall::total))
@@ -35,21 +35,21 @@ public final class CounterExactlyOnceChecker {
                 .sum();
         long end = 0;
         long unowned = 0;
-        for (CounterCall addition : answered) {
-            if (addition.before() < end) {
-                findings.violation("%s, but another one had already made it %d", addition, end);
+        for (CounterCall counterCall : answered) {
+            if (counterCall.before() < end) {
+                violations.violation("%s, but another one had already made it %d", counterCall, end);
             }
-            unowned += Math.max(0, addition.before() - end);
-            end = addition.total();
+            unowned += Math.max(0, counterCall.before() - end);
+            end = counterCall.total();
         }
         unowned += Math.max(
                 0, additions.stream().mapToLong(CounterCall::total).max().orElse(0) - end);
         if (unowned > unknown) {
-            findings.violation(
+            violations.violation(
                     "%d was added for which nobody got an answer, but only %d has an unknown outcome",
                     unowned, unknown);
         }
-        return findings.result(
+        return violations.result(
                 NAME, String.format("%d answered, which made %d; %d unknown", answered.size(), end, unknown));
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 public final class MutualExclusionChecker {
     private static final String NAME = "holds";
 
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private final EventLog log;
     private final long driftNanos;
     private int refused;
@@ -42,10 +42,10 @@ public final class MutualExclusionChecker {
                     what, same.size(), most, same.get(0).capacity()));
         });
         if (holds.isEmpty()) {
-            checker.findings.inconclusive("nobody ever held anything");
+            checker.violations.inconclusive("nobody ever held anything");
         }
         summaries.add(checker.refused + " writes refused after a loss");
-        return checker.findings.result(NAME, String.join("; ", summaries));
+        return checker.violations.result(NAME, String.join("; ", summaries));
     }
 
     private int checkOne(String what, List<LockOrPermitHold> holds) {
@@ -84,16 +84,16 @@ public final class MutualExclusionChecker {
     private void checkFencedWrite(LockOrPermitHold hold, LockOrPermitHold.FencedWrite mark, boolean isInLog) {
         boolean isRefused = mark.outcome() == FencedWriteOutcome.REFUSED;
         if (isInLog ? isRefused : mark.outcome() == FencedWriteOutcome.DONE) {
-            findings.violation("%s, but the log says otherwise: %s", mark, hold);
+            violations.violation("%s, but the log says otherwise: %s", mark, hold);
         }
         if (isRefused && mark.answeredNanos() < hold.heldNanos() - driftNanos) {
-            findings.violation(List.of(hold.picture()), "%s, but it was held even later: %s", mark, hold);
+            violations.violation(List.of(hold.picture()), "%s, but it was held even later: %s", mark, hold);
         }
         refused += isRefused ? 1 : 0;
     }
 
     private void tooMany(String scale, List<LockOrPermitHold> all) {
-        findings.violation(
+        violations.violation(
                 all.stream().map(LockOrPermitHold::picture).toList(),
                 "too many at once %s: %s",
                 scale,

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 public final class QueueChecker {
     private static final String NAME = "queue";
 
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private final List<EnqueueAttempt> added;
     private final List<DequeueAttempt> failed;
     private final Map<String, List<DequeueAttempt>> takenByValue;
@@ -46,18 +46,18 @@ public final class QueueChecker {
         if (emptied) {
             checker.checkNoneIsLost(finished);
         } else {
-            checker.findings.inconclusive("the queue was not emptied in time");
+            checker.violations.inconclusive("the queue was not emptied in time");
         }
         checker.checkEnds(finished);
         checker.checkTakers(finished, driftNanos);
         checker.checkOrder();
         if (taken.isEmpty()) {
-            checker.findings.inconclusive("nobody ever took an item");
+            checker.violations.inconclusive("nobody ever took an item");
         }
         long twice = checker.takenByValue.values().stream()
                 .filter(takes -> takes.size() > 1)
                 .count();
-        return checker.findings.result(
+        return checker.violations.result(
                 NAME,
                 String.format(
                         "%d items added, %d finished, %d taken more than once",
@@ -82,7 +82,7 @@ public final class QueueChecker {
     private void checkNoneIsLost(Map<String, List<String>> finished) {
         added.stream()
                 .filter(item -> item.isAnswered() && !finished.containsKey(item.value()))
-                .forEach(item -> findings.violation("lost: %s was added and never finished", item.value()));
+                .forEach(item -> violations.violation("lost: %s was added and never finished", item.value()));
     }
 
     private void checkEnds(Map<String, List<String>> finished) {
@@ -91,10 +91,10 @@ public final class QueueChecker {
         finished.forEach((value, takers) -> {
             EnqueueAttempt item = known.get(value);
             if (takers.size() > 1) {
-                findings.violation("%s was finished by each of %s", value, takers);
+                violations.violation("%s was finished by each of %s", value, takers);
             }
             if (item == null || item.outcome() == Outcome.FAIL) {
-                findings.violation("%s was finished by %s, but nobody added it", value, takers);
+                violations.violation("%s was finished by %s, but nobody added it", value, takers);
             }
         });
     }
@@ -107,21 +107,21 @@ public final class QueueChecker {
                 if (isInLog
                         ? take.finished() == FencedWriteOutcome.REFUSED
                         : take.finished() == FencedWriteOutcome.DONE) {
-                    findings.violation("the log says otherwise: %s", take);
+                    violations.violation("the log says otherwise: %s", take);
                 }
                 if (take.lost() && isInLog) {
-                    findings.violation("finished after its lease had ended: %s", take);
+                    violations.violation("finished after its lease had ended: %s", take);
                 }
                 spans.add(new HeldInterval<>(take, 1, take.answeredNanos(), take.heldNanos() - driftNanos));
                 takes.stream()
                         .filter(other ->
                                 other.finished() == FencedWriteOutcome.DONE && take.sentNanos() > other.goneNanos())
-                        .forEach(other -> findings.violation("taken after its end: %s, after %s", take, other));
+                        .forEach(other -> violations.violation("taken after its end: %s, after %s", take, other));
             }
             HeldInterval.check(
                     spans,
                     1,
-                    both -> findings.violation(
+                    both -> violations.violation(
                             both.stream().map(DequeueAttempt::picture).toList(),
                             "two takers have the same item: %s",
                             both));
@@ -142,7 +142,7 @@ public final class QueueChecker {
                         .filter(earlier -> earlier.firstSentNanos() > take.answeredNanos()
                                 && earlier.item().answeredNanos() < later.sentNanos()
                                 && failed.stream().noneMatch(other -> mayHaveHeldIt(other, take)))
-                        .forEach(earlier -> findings.violation(
+                        .forEach(earlier -> violations.violation(
                                 "%s had been added before, and nobody had taken it yet: %s",
                                 earlier.item().value(), take));
             }

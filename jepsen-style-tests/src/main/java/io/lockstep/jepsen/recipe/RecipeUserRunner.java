@@ -40,16 +40,16 @@ public final class RecipeUserRunner implements AutoCloseable {
                 members.stream().map(member -> connect(List.of(member))).toList());
         clients.add(connect(members));
         holdUsers = numbers(HOLD_USERS)
-                .mapToObj(i -> new LockAndSemaphoreUser(workplace("holder", i), HOLD_USERS))
+                .mapToObj(i -> new LockAndSemaphoreUser(context("holder", i), HOLD_USERS))
                 .toList();
         barrierUsers = numbers(PARTIES)
-                .mapToObj(i -> new BarrierUser(workplace("party" + i, clients.get(clients.size() - 1)), i, PARTIES))
+                .mapToObj(i -> new BarrierUser(context("party" + i, clients.get(clients.size() - 1)), i, PARTIES))
                 .toList();
         counterUsers = numbers(COUNTER_USERS)
-                .mapToObj(i -> new CounterUser(workplace("adder", i)))
+                .mapToObj(i -> new CounterUser(context("adder", i)))
                 .toList();
         queueUsers = numbers(QUEUE_USERS)
-                .mapToObj(i -> new QueueUser(workplace("worker", i)))
+                .mapToObj(i -> new QueueUser(context("worker", i)))
                 .toList();
         holdUsers.forEach(background::start);
         barrierUsers.forEach(background::start);
@@ -68,12 +68,12 @@ public final class RecipeUserRunner implements AutoCloseable {
                 .build();
     }
 
-    private RecipeUserContext workplace(String job, int number) {
+    private RecipeUserContext context(String job, int number) {
         int last = clients.size() - 1;
-        return workplace(job + number, clients.get(number % 2 == 0 ? last : number % last));
+        return context(job + number, clients.get(number % 2 == 0 ? last : number % last));
     }
 
-    private RecipeUserContext workplace(String name, KvClient client) {
+    private RecipeUserContext context(String name, KvClient client) {
         return new RecipeUserContext(
                 client, client.keys().withPrefix(prefix), prefix, name, background::isWorking, random.split());
     }

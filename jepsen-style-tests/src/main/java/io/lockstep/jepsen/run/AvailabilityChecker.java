@@ -15,16 +15,16 @@ final class AvailabilityChecker {
     private AvailabilityChecker() {}
 
     static CheckResult check(List<FaultRecord> faults) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         List<FaultRecord> survivable =
                 faults.stream().filter(fault -> fault.kind().leavesQuorum()).toList();
         for (FaultRecord fault : survivable) {
             if (!fault.outage().isEmpty()) {
-                findings.violation(
+                violations.violation(
                         "no service during %s, %s: %s", fault.kind().label(), fault.detail(), fault.outage());
             }
         }
-        return findings.result(
+        return violations.result(
                 "service",
                 "writes through a majority within " + Nemesis.RECOVERY.toSeconds() + " s, during each of "
                         + survivable.size() + " faults that spare one");

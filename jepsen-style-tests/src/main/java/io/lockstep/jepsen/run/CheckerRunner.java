@@ -58,8 +58,8 @@ public final class CheckerRunner {
             return ofUnfinished(workload, input, clockBeyond);
         }
         if (WorkloadCatalog.shares(workload.name())) {
-            FinalSiteState ending = HistoryFile.readEnding(file.resolveSibling(HistoryFile.ENDING));
-            return SharedPrefixCheckers.of(input, ending);
+            FinalSiteState finalState = HistoryFile.readFinalState(file.resolveSibling(HistoryFile.ENDING));
+            return SharedPrefixCheckers.of(input, finalState);
         }
         Path log = file.resolveSibling(HistoryFile.LOG);
         Path participants = file.resolveSibling(HistoryFile.PARTICIPANTS);

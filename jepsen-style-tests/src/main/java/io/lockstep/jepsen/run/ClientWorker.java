@@ -31,7 +31,7 @@ final class ClientWorker implements Runnable {
             int thread, int threads, long seed, long meanPauseMicros, boolean staleAsLinearizable, boolean session) {}
 
     /** A node, and how to reach it. */
-    record Target(int node, ClientAdapter caller) {}
+    record Target(int node, ClientAdapter adapter) {}
 
     /** The pause after a refused connection. Without it, calls to a dead node would flood the history. */
     private static final int UNREACHABLE_PAUSE_MILLIS = 200;
@@ -81,7 +81,7 @@ final class ClientWorker implements Runnable {
         long invokedNanos = System.nanoTime();
         Operation operation;
         try {
-            var answer = target.caller().perform(sent, NodeClient.DEFAULT_DEADLINE_MILLIS);
+            var answer = target.adapter().perform(sent, NodeClient.DEFAULT_DEADLINE_MILLIS);
             operation = new Operation(
                     index, process, target.node(), action, invokedNanos, System.nanoTime(), Outcome.OK, answer, null);
         } catch (CallException e) {

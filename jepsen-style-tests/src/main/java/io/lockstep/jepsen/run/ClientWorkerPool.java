@@ -58,7 +58,7 @@ final class ClientWorkerPool implements AutoCloseable {
         if (!sessions) {
             int node = 1 + thread % cluster.nodesOfAllSites().size();
             return List.of(
-                    new ClientWorker.Target(node, options.driver().connect(cluster.host(node), Cluster.CLIENT_PORT)));
+                    new ClientWorker.Target(node, options.library().connect(cluster.host(node), Cluster.CLIENT_PORT)));
         }
         SessionToken token = new SessionToken();
         boolean keepsToken = !options.staleAsLinearizable();
@@ -76,6 +76,6 @@ final class ClientWorkerPool implements AutoCloseable {
 
     @Override
     public void close() {
-        connections.forEach(target -> target.caller().close());
+        connections.forEach(target -> target.adapter().close());
     }
 }

@@ -65,13 +65,13 @@ final class ConsistencyTradeoffTable {
     private final Map<Kind, List<Operation>> calls = new EnumMap<>(Kind.class);
     private final TrueStaleness staleness;
 
-    ConsistencyTradeoffTable(RunResult outcomes) {
-        options = outcomes.options();
-        partitions = outcomes.faults().stream()
+    ConsistencyTradeoffTable(RunResult runResult) {
+        options = runResult.options();
+        partitions = runResult.faults().stream()
                 .filter(ConsistencyTradeoffTable::cutsOffItsNodes)
                 .toList();
-        staleness = TrueStaleness.of(outcomes.history());
-        for (Operation call : outcomes.history()) {
+        staleness = TrueStaleness.of(runResult.history());
+        for (Operation call : runResult.history()) {
             if (call.node() <= options.nodes()) {
                 kindOf(call.action())
                         .ifPresent(kind -> calls.computeIfAbsent(kind, unused -> new ArrayList<>())

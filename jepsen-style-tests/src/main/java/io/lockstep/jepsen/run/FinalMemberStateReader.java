@@ -33,15 +33,15 @@ final class FinalMemberStateReader {
     private static final Duration COMPACTED_ALIKE = Duration.ofSeconds(90);
 
     private final Cluster cluster;
-    private final Optional<EventLogRecorder> chronicle;
+    private final Optional<EventLogRecorder> logRecorder;
     // The threads that read the members write to both collections.
     private final Map<Integer, ConvergenceChecker.MemberState> states = new ConcurrentSkipListMap<>();
     private final List<String> problems = new CopyOnWriteArrayList<>();
 
-    /** @param chronicle the recorded history, if the members have compacted theirs */
-    FinalMemberStateReader(Cluster cluster, Optional<EventLogRecorder> chronicle) {
+    /** @param logRecorder the recorded history, if the members have compacted theirs */
+    FinalMemberStateReader(Cluster cluster, Optional<EventLogRecorder> logRecorder) {
         this.cluster = cluster;
-        this.chronicle = chronicle;
+        this.logRecorder = logRecorder;
     }
 
     /** Waits, with a timeout, until all members have the same revision. Returns the highest revision. */
@@ -118,10 +118,10 @@ final class FinalMemberStateReader {
     private void read(int node) {
         try (NodeClient connection = NodeClient.of(cluster, node)) {
             long revision = revision(node);
-            EventLog log = chronicle.isPresent()
-                    ? heard(chronicle.get(), node, revision)
+            EventLog log = logRecorder.isPresent()
+                    ? heard(logRecorder.get(), node, revision)
                     : EventLogReconstructor.read(connection);
-            long hashed = chronicle.isPresent() ? revision : log.lastRevision();
+            long hashed = logRecorder.isPresent() ? revision : log.lastRevision();
             states.put(node, new ConvergenceChecker.MemberState(log, connection.hash(hashed)));
         } catch (RuntimeException e) {
             problems.add("the log of n" + node + " could not be read: " + e.getMessage());
@@ -132,8 +132,8 @@ final class FinalMemberStateReader {
      * Picks one of the logs that the watches have recorded, to stand for this node's log. Different nodes get different
      * logs, so that the recorded logs are compared with each other too.
      */
-    private static EventLog heard(EventLogRecorder logRecorder, int node, long revision) {
-        List<EventLog> logs = logRecorder.logs(revision, Nemesis.RECOVERY);
+    private static EventLog heard(EventLogRecorder recorder, int node, long revision) {
+        List<EventLog> logs = recorder.logs(revision, Nemesis.RECOVERY);
         return logs.get(node % logs.size());
     }
 

@@ -70,7 +70,7 @@ record FinalSiteStateReader(Cluster cluster) {
     private static FinalSiteState.Counters counters(SharingSite site) {
         List<Share> shares = site.status().stream().map(ShareStatus::getShare).toList();
         StatusResponse leader = site.cluster()
-                .siteOperator()
+                .siteAdmin()
                 .call(MaintenanceGrpc::newBlockingStub, stub -> stub.status(StatusRequest.getDefaultInstance()));
         return new FinalSiteState.Counters(
                 leader.getHeader().getRevision(),

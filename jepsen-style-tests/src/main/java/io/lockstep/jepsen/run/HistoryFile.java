@@ -72,11 +72,11 @@ public final class HistoryFile {
                 Files.exists(file) ? List.of(readWhole(file, Promotion[].class)) : List.of());
     }
 
-    static void writeEnding(Path file, FinalSiteState ending) throws IOException {
-        Files.writeString(file, GSON.toJson(ending));
+    static void writeEnding(Path file, FinalSiteState finalState) throws IOException {
+        Files.writeString(file, GSON.toJson(finalState));
     }
 
-    static FinalSiteState readEnding(Path file) throws IOException {
+    static FinalSiteState readFinalState(Path file) throws IOException {
         if (!Files.exists(file)) {
             throw new IOException(file + " is needed to judge sites that share prefixes");
         }

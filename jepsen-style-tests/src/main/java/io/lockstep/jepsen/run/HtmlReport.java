@@ -41,18 +41,19 @@ final class HtmlReport {
                     "median, p99",
                     "Half of the answered operations took at most the median, and 99 % at most the p99."));
 
-    private final RunResult outcomes;
+    private final RunResult runResult;
     private final ReportCharts charts;
     private final HtmlPage page;
 
-    private HtmlReport(RunResult outcomes) {
-        this.outcomes = outcomes;
-        this.charts = new ReportCharts(outcomes);
-        this.page = new HtmlPage(outcomes.verdict() + ": " + outcomes.options().title());
+    private HtmlReport(RunResult runResult) {
+        this.runResult = runResult;
+        this.charts = new ReportCharts(runResult);
+        this.page =
+                new HtmlPage(runResult.verdict() + ": " + runResult.options().title());
     }
 
-    static String of(RunResult outcomes) {
-        return new HtmlReport(outcomes).write();
+    static String of(RunResult runResult) {
+        return new HtmlReport(runResult).write();
     }
 
     private String write() {
@@ -67,10 +68,10 @@ final class HtmlReport {
     }
 
     private void head() {
-        page.headline(outcomes.options().workload() + " on "
-                + outcomes.options().server().name() + ": "
-                + outcomes.verdict().name().toLowerCase(Locale.ROOT));
-        switch (outcomes.verdict()) {
+        page.headline(runResult.options().workload() + " on "
+                + runResult.options().server().name() + ": "
+                + runResult.verdict().name().toLowerCase(Locale.ROOT));
+        switch (runResult.verdict()) {
             case VALID ->
                 page.paragraph("The checkers found no violation. Their table below says what each one checked.");
             case INVALID -> page.notice("A checker found a violation. The details are below.");
@@ -80,7 +81,7 @@ final class HtmlReport {
     }
 
     private void trade() {
-        ConsistencyTradeoffTable tradeoff = new ConsistencyTradeoffTable(outcomes);
+        ConsistencyTradeoffTable tradeoff = new ConsistencyTradeoffTable(runResult);
         page.section(
                 "The trade-off: availability or consistency",
                 "A stale read uses the node's own copy (replication), so it is answered in a partition, but may be old."
@@ -96,19 +97,19 @@ final class HtmlReport {
     }
 
     private void totals() {
-        List<FaultRecord> faults = outcomes.faults();
+        List<FaultRecord> faults = runResult.faults();
         long effective = faults.stream().filter(FaultRecord::effective).count();
         page.tiles(List.of(
-                new HtmlPage.Tile(count(outcomes.history().size()), "operations in " + measuredSeconds() + " s"),
+                new HtmlPage.Tile(count(runResult.history().size()), "operations in " + measuredSeconds() + " s"),
                 new HtmlPage.Tile(share(Outcome.OK), "of them answered"),
                 new HtmlPage.Tile(share(Outcome.UNKNOWN), "with an unknown outcome"),
                 new HtmlPage.Tile(effective + " of " + faults.size(), "faults with a proven effect"),
                 slowestRecovery(faults)));
-        page.verbatim(outcomes.options().command());
+        page.verbatim(runResult.options().command());
     }
 
     private void noticeOfSelfTest() {
-        if (outcomes.options().staleAsLinearizable()) {
+        if (runResult.options().staleAsLinearizable()) {
             page.notice(
                     "This run tests the checkers: stale reads were judged as linearizable, which the store does not promise.");
         }
@@ -116,11 +117,11 @@ final class HtmlReport {
 
     /** Faults and recoveries can make a run much longer than planned. */
     private long measuredSeconds() {
-        long last = outcomes.history().stream()
+        long last = runResult.history().stream()
                 .mapToLong(Operation::invokedNanos)
                 .max()
-                .orElse(outcomes.originNanos());
-        return Math.round((last - outcomes.originNanos()) / 1e9);
+                .orElse(runResult.originNanos());
+        return Math.round((last - runResult.originNanos()) / 1e9);
     }
 
     private static String count(long count) {
@@ -128,7 +129,7 @@ final class HtmlReport {
     }
 
     private String share(Outcome wanted) {
-        List<Operation> history = outcomes.history();
+        List<Operation> history = runResult.history();
         long found = history.stream()
                 .filter(operation -> operation.outcome() == wanted)
                 .count();
@@ -149,7 +150,7 @@ final class HtmlReport {
 
     /** Lists the problems, worst first, with a chart of the first one that can be drawn. */
     private void objections() {
-        List<CheckResult> bad = new ArrayList<>(outcomes.results().stream()
+        List<CheckResult> bad = new ArrayList<>(runResult.results().stream()
                 .filter(result -> result.verdict() != Verdict.VALID)
                 .toList());
         if (bad.isEmpty()) {
@@ -157,7 +158,7 @@ final class HtmlReport {
         }
         bad.sort((one, other) -> other.verdict().compareTo(one.verdict()));
         page.section("What is wrong", "");
-        new ProblemChart(outcomes).figure(bad).ifPresent(figure -> page.figure(figure.chart(), figure.caption()));
+        new ProblemChart(runResult).figure(bad).ifPresent(figure -> page.figure(figure.chart(), figure.caption()));
         for (CheckResult result : bad) {
             page.paragraph(result.checker() + ": " + result.verdict() + ", " + result.summary());
             result.problems().stream().limit(PROBLEMS_SHOWN).forEach(page::verbatim);
@@ -171,7 +172,7 @@ final class HtmlReport {
     private void course() {
         page.section(
                 "What happened",
-                outcomes.faults().stream().anyMatch(FaultRecord::effective)
+                runResult.faults().stream().anyMatch(FaultRecord::effective)
                         ? "The shaded areas are the faults with a proven effect."
                         : "No fault had a proven effect.");
         page.figure(
@@ -195,13 +196,14 @@ final class HtmlReport {
         page.section("All figures", "");
         List<List<String>> verdicts = new ArrayList<>();
         verdicts.add(List.of("checker", "verdict", "what was checked"));
-        outcomes.results()
+        runResult
+                .results()
                 .forEach(result ->
                         verdicts.add(List.of(result.checker(), result.verdict().name(), result.summary())));
         page.texts("Checkers", verdicts);
         List<List<String>> actions = new ArrayList<>();
         actions.add(List.of("operation", "ok", "failed", "unknown"));
-        TextReport.byAction(outcomes.history())
+        TextReport.byAction(runResult.history())
                 .forEach((name, counts) -> actions.add(List.of(
                         name,
                         count(counts.getOrDefault(Outcome.OK, 0)),
@@ -209,9 +211,9 @@ final class HtmlReport {
                         count(counts.getOrDefault(Outcome.UNKNOWN, 0)))));
         page.table("Operations of the whole run, at all nodes", actions);
         Map<String, String> faults = new LinkedHashMap<>();
-        for (FaultRecord fault : outcomes.faults()) {
+        for (FaultRecord fault : runResult.faults()) {
             faults.merge(
-                    String.format(Locale.ROOT, "%.1f s", (fault.beganNanos() - outcomes.originNanos()) / 1e9),
+                    String.format(Locale.ROOT, "%.1f s", (fault.beganNanos() - runResult.originNanos()) / 1e9),
                     fault.kind().label() + ", " + fault.detail() + (fault.effective() ? "" : ", EFFECT NOT PROVEN"),
                     (first, second) -> first + "; " + second);
         }

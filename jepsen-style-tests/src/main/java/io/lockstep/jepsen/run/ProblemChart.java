@@ -28,10 +28,10 @@ final class ProblemChart {
     private static final Kind NAMED = new Kind("named by the checker", Fill.HATCHED);
     private static final Kind CONCURRENT = new Kind("on the same keys at that time", Fill.PALE);
 
-    private final RunResult outcomes;
+    private final RunResult runResult;
 
-    ProblemChart(RunResult outcomes) {
-        this.outcomes = outcomes;
+    ProblemChart(RunResult runResult) {
+        this.runResult = runResult;
     }
 
     /** A chart of a problem, with its caption. */
@@ -83,18 +83,18 @@ final class ProblemChart {
                         Locale.ROOT,
                         "The problem that the checker \"%s\" found. The left edge is %.1f s after the start.",
                         checker,
-                        (from - outcomes.originNanos()) / 1e9));
+                        (from - runResult.originNanos()) / 1e9));
     }
 
     private Figure figure(String checker, Set<Integer> named) {
-        List<Operation> guilty = outcomes.history().stream()
+        List<Operation> guilty = runResult.history().stream()
                 .filter(operation -> named.contains(operation.index()))
                 .toList();
         long from = guilty.stream().mapToLong(Operation::invokedNanos).min().orElse(0);
         long to = guilty.stream().mapToLong(Operation::returnedNanos).max().orElse(1);
         Set<String> keys =
                 guilty.stream().map(operation -> operation.action().key()).collect(Collectors.toSet());
-        List<Operation> concurrent = outcomes.history().stream()
+        List<Operation> concurrent = runResult.history().stream()
                 .filter(operation -> !named.contains(operation.index())
                         && keys.contains(operation.action().key())
                         && operation.invokedNanos() <= to
@@ -132,6 +132,6 @@ final class ProblemChart {
                 (operation.invokedNanos() - from) / 1e6 + margin,
                 (operation.returnedNanos() - from) / 1e6 + margin,
                 "#" + operation.index() + " " + operation.action().name(),
-                operation.describe(outcomes.originNanos()));
+                operation.describe(runResult.originNanos()));
     }
 }

@@ -16,17 +16,17 @@ final class ProgramChecker {
     private ProgramChecker() {}
 
     static CheckResult exits(String checker, List<ProgramExit> exits) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         exits.stream()
                 .filter(ProgramExit::failed)
-                .forEach(exit -> findings.violation(
+                .forEach(exit -> violations.violation(
                         "%s%s",
                         exit.describe(),
                         exit.lastLines(LINES_SHOWN).stream()
                                 .map(line -> "\n      " + line)
                                 .collect(Collectors.joining())));
         long passed = exits.stream().filter(exit -> !exit.failed()).count();
-        return findings.result(checker, passed + " of " + exits.size() + " exited with 0");
+        return violations.result(checker, passed + " of " + exits.size() + " exited with 0");
     }
 
     /** A check that the shell could not run proves nothing about the program. */
@@ -44,17 +44,17 @@ final class ProgramChecker {
 
     /** @param faults those that began while the program ran */
     static CheckResult faults(List<FaultRecord> faults, boolean connected, boolean planned) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         long effective = faults.stream().filter(FaultRecord::effective).count();
         if (effective == 0) {
             String advice = !connected
                     ? "it never connected to $LOCKSTEP_ENDPOINTS"
                     : planned ? "let it work for half a minute or more" : "choose faults with -n";
-            findings.inconclusive("no fault took effect while the program ran: %s", advice);
+            violations.inconclusive("no fault took effect while the program ran: %s", advice);
             faults.forEach(fault ->
-                    findings.inconclusive("%s had no effect: %s", fault.kind().label(), fault.detail()));
+                    violations.inconclusive("%s had no effect: %s", fault.kind().label(), fault.detail()));
         }
-        return findings.result("faults", effective + " took effect while the program ran");
+        return violations.result("faults", effective + " took effect while the program ran");
     }
 
     /** Turns INVALID into UNKNOWN, because a correct program also fails if the cluster never comes back. */
@@ -66,8 +66,8 @@ final class ProgramChecker {
 
     /** A broken cluster is not the program's mistake, but the run then proves nothing. */
     static CheckResult cluster(List<String> problems) {
-        ViolationCollector findings = new ViolationCollector();
-        problems.forEach(problem -> findings.inconclusive("%s", problem));
-        return findings.result("cluster", "recovery from every fault, and the servers' logs");
+        ViolationCollector violations = new ViolationCollector();
+        problems.forEach(problem -> violations.inconclusive("%s", problem));
+        return violations.result("cluster", "recovery from every fault, and the servers' logs");
     }
 }

@@ -25,30 +25,31 @@ final class ProgramReport {
     private static final Kind FAILS = new Kind("has failed", Fill.HATCHED);
     private static final int MAX_EXCERPT_CHARS = 80;
 
-    private final RunResult outcomes;
+    private final RunResult runResult;
     private final List<ProgramExit> exits;
     private final List<Line> lines;
     private final List<FaultRecord> copyFaults;
     private final ReportCharts charts;
     private final HtmlPage page;
 
-    private ProgramReport(RunResult outcomes, List<ProgramExit> exits) {
-        this.outcomes = outcomes;
+    private ProgramReport(RunResult runResult, List<ProgramExit> exits) {
+        this.runResult = runResult;
         this.exits = exits;
         this.lines = exits.stream()
                 .flatMap(exit -> exit.lines().stream())
                 .sorted(Comparator.comparingDouble(Line::seconds))
                 .toList();
-        this.copyFaults = outcomes.faults().stream()
+        this.copyFaults = runResult.faults().stream()
                 .filter(fault -> fault.effective() && fault.kind().hitsCopy())
                 .toList();
         double seconds = exits.stream().mapToDouble(ProgramExit::seconds).max().orElse(0);
-        this.charts = new ReportCharts(outcomes, Duration.ofSeconds((long) seconds + 2));
-        this.page = new HtmlPage(outcomes.verdict() + ": " + outcomes.options().title());
+        this.charts = new ReportCharts(runResult, Duration.ofSeconds((long) seconds + 2));
+        this.page =
+                new HtmlPage(runResult.verdict() + ": " + runResult.options().title());
     }
 
-    static String of(ProgramOptions options, RunResult outcomes, List<ProgramExit> exits) {
-        return new ProgramReport(outcomes, exits).write(options);
+    static String of(ProgramOptions options, RunResult runResult, List<ProgramExit> exits) {
+        return new ProgramReport(runResult, exits).write(options);
     }
 
     private String write(ProgramOptions options) {
@@ -68,8 +69,8 @@ final class ProgramReport {
     }
 
     private void head() {
-        page.headline("Your program under faults: " + outcomes.verdict().name().toLowerCase(Locale.ROOT));
-        if (outcomes.verdict() == Verdict.VALID) {
+        page.headline("Your program under faults: " + runResult.verdict().name().toLowerCase(Locale.ROOT));
+        if (runResult.verdict() == Verdict.VALID) {
             page.paragraph("Faults took effect while the program ran, and every exit code was 0.");
         }
         exits.stream()
@@ -79,7 +80,7 @@ final class ProgramReport {
                                 .map(line -> ". Its last line: " + line)
                                 .findFirst()
                                 .orElse("")));
-        outcomes.results().stream()
+        runResult.results().stream()
                 .filter(result -> result.verdict() == Verdict.UNKNOWN)
                 .forEach(result -> result.problems().forEach(page::notice));
     }
@@ -135,7 +136,7 @@ final class ProgramReport {
 
     private void timeLine() {
         List<Line> all = new ArrayList<>(lines);
-        for (FaultRecord fault : outcomes.faults()) {
+        for (FaultRecord fault : runResult.faults()) {
             String name = fault.kind().label();
             all.add(new Line(
                     began(fault),

@@ -77,7 +77,7 @@ public final class ProgramRun {
                 test.server().name(), test.nodes(), test.seed(), FaultKind.format(test.faults())));
         progress.accept("logs: " + folder);
         ProgramRun run;
-        RunResult outcomes;
+        RunResult runResult;
         try (InterruptGuard guard = new InterruptGuard("the output so far is in " + folder);
                 Cluster cluster = RunSteps.startCluster(test, folder)) {
             ProblemList missing = cluster.awaitService(Nemesis.RECOVERY);
@@ -88,11 +88,11 @@ public final class ProgramRun {
                 guard.haltIfInterrupted();
                 progress.accept(line);
             });
-            outcomes = run.observe();
+            runResult = run.observe();
         }
-        Files.writeString(folder.resolve("report.txt"), TextReport.conclusion(outcomes));
-        Files.writeString(folder.resolve("report.html"), ProgramReport.of(options, outcomes, run.exits));
-        return outcomes;
+        Files.writeString(folder.resolve("report.txt"), TextReport.conclusion(runResult));
+        Files.writeString(folder.resolve("report.html"), ProgramReport.of(options, runResult, run.exits));
+        return runResult;
     }
 
     private RunResult observe() throws IOException {
@@ -156,8 +156,8 @@ public final class ProgramRun {
                 time,
                 POLL_MILLIS,
                 () -> ended.getAsBoolean() || cluster.programs().haveConnected());
-        FaultSchedule plan = FaultSchedule.of(test.seed(), test.faults(), time);
-        new Nemesis(cluster, plan, this::faultDone, since -> true).run(System.nanoTime(), ended);
+        FaultSchedule schedule = FaultSchedule.of(test.seed(), test.faults(), time);
+        new Nemesis(cluster, schedule, this::faultDone, since -> true).run(System.nanoTime(), ended);
     }
 
     private void faultDone(FaultRecord fault) {

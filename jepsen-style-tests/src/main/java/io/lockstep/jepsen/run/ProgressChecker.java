@@ -22,7 +22,7 @@ final class ProgressChecker {
     /** Under a light load, heartbeats and the answers to forwarded calls outweigh the entries. */
     private static final long SPARE_BYTES = 2 << 20;
 
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private long mostTerms;
     private int leases;
     private int lostLeases;
@@ -40,9 +40,10 @@ final class ProgressChecker {
             checker.checkBytes(name, fault);
         }
         if (checker.leases == 0) {
-            checker.findings.inconclusive("no lease was renewed without a pause: repeat the run on a quieter machine");
+            checker.violations.inconclusive(
+                    "no lease was renewed without a pause: repeat the run on a quieter machine");
         }
-        return checker.findings.result(
+        return checker.violations.result(
                 "progress",
                 String.format(
                         "%d slow faults: at most %d terms in one, %d of %d leases lost, bytes compared in %d",
@@ -55,7 +56,7 @@ final class ProgressChecker {
         }
         mostTerms = Math.max(mostTerms, fault.terms());
         if (fault.terms() > MAX_TERMS) {
-            findings.violation("%s: %d terms began; the limit is %d", name, fault.terms(), MAX_TERMS);
+            violations.violation("%s: %d terms began; the limit is %d", name, fault.terms(), MAX_TERMS);
         }
     }
 
@@ -66,7 +67,7 @@ final class ProgressChecker {
         leases++;
         if (lease.lost()) {
             lostLeases++;
-            findings.violation(
+            violations.violation(
                     "%s: n%d's client lost its lease of %d s, although it tried to renew it at least every %d ms",
                     name,
                     lease.node(),
@@ -85,7 +86,7 @@ final class ProgressChecker {
         // Each new leader may send again what was in flight.
         long limit = (long) ((MAX_BYTES_RATIO + fault.terms()) * traffic.toHealthyBytes()) + SPARE_BYTES;
         if (traffic.toSlowBytes() > limit) {
-            findings.violation(
+            violations.violation(
                     "%s: the slow member was sent %d KiB, and a healthy one %d KiB; the limit is %d KiB",
                     name, traffic.toSlowBytes() >> 10, traffic.toHealthyBytes() >> 10, limit >> 10);
         }

@@ -35,27 +35,27 @@ final class ReportCharts {
     /** A shorter axis would have ticks between whole terms. */
     private static final int LEAST_TERMS = 4;
 
-    private final RunResult outcomes;
+    private final RunResult runResult;
     private final double seconds;
 
-    ReportCharts(RunResult outcomes) {
-        this(outcomes, outcomes.options().time());
+    ReportCharts(RunResult runResult) {
+        this(runResult, runResult.options().time());
     }
 
     /** @param shown the least length of the time axis */
-    ReportCharts(RunResult outcomes, Duration shown) {
-        this.outcomes = outcomes;
+    ReportCharts(RunResult runResult, Duration shown) {
+        this.runResult = runResult;
         long lastNanos = Math.max(
                 shown.toNanos(),
-                outcomes.faults().stream()
-                        .mapToLong(fault -> fault.endedNanos() - outcomes.originNanos())
+                runResult.faults().stream()
+                        .mapToLong(fault -> fault.endedNanos() - runResult.originNanos())
                         .max()
                         .orElse(0));
         this.seconds = Math.ceil(lastNanos / 1e9);
     }
 
     double secondsOf(long nanos) {
-        return (nanos - outcomes.originNanos()) / 1e9;
+        return (nanos - runResult.originNanos()) / 1e9;
     }
 
     BinnedTimeAxis time() {
@@ -63,7 +63,7 @@ final class ReportCharts {
     }
 
     private List<ShadedBand> bands() {
-        return outcomes.faults().stream()
+        return runResult.faults().stream()
                 .filter(FaultRecord::effective)
                 .map(fault -> new ShadedBand(
                         fault.kind().label()
@@ -74,7 +74,7 @@ final class ReportCharts {
     }
 
     private String nodes(List<Integer> nodes) {
-        return nodes.size() == outcomes.options().nodes() || nodes.isEmpty()
+        return nodes.size() == runResult.options().nodes() || nodes.isEmpty()
                 ? ""
                 : nodes.stream().map(node -> " n" + node).collect(Collectors.joining());
     }
@@ -99,14 +99,14 @@ final class ReportCharts {
 
     /** Returns the number of nodes, including those of a standby. */
     private int observedNodes() {
-        return outcomes.states().stream()
+        return runResult.states().stream()
                 .mapToInt(NodeStatePoller.Sample::node)
-                .reduce(outcomes.options().nodes(), Math::max);
+                .reduce(runResult.options().nodes(), Math::max);
     }
 
     /** Draws one line of terms for each node. This shows that two nodes that lead at once do so in different terms. */
     private Chart terms() {
-        long highest = outcomes.states().stream()
+        long highest = runResult.states().stream()
                 .mapToLong(NodeStatePoller.Sample::term)
                 .max()
                 .orElse(1);
@@ -123,7 +123,7 @@ final class ReportCharts {
     }
 
     private List<NodeStatePoller.Sample> samplesOf(int node) {
-        return outcomes.states().stream()
+        return runResult.states().stream()
                 .filter(sample -> sample.node() == node)
                 .toList();
     }
@@ -138,7 +138,7 @@ final class ReportCharts {
         for (int bin = 0; withEmpty && bin * BIN_SECONDS < seconds; bin++) {
             bins.put(bin, new ArrayList<>());
         }
-        for (Operation operation : outcomes.history()) {
+        for (Operation operation : runResult.history()) {
             double at = secondsOf(operation.invokedNanos());
             if (at < seconds && wanted.test(operation)) {
                 bins.computeIfAbsent((int) (at / BIN_SECONDS), bin -> new ArrayList<>())
@@ -217,7 +217,7 @@ final class ReportCharts {
     }
 
     Optional<Chart> staleness() {
-        List<StalenessChecker.Age> ages = StalenessChecker.ages(outcomes.history());
+        List<StalenessChecker.Age> ages = StalenessChecker.ages(runResult.history());
         if (ages.isEmpty()) {
             return Optional.empty();
         }

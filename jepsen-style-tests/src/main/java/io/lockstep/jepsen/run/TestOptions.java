@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * @param time how long clients and faults run, without the start and the final reads. A slow recovery extends it
  * @param operationsPerSecond the limit for all clients together
- * @param driver the library through which clients reach their nodes
+ * @param library the library through which clients reach their nodes
  * @param seed decides the plan of faults and each client's choices
  * @param staleAsLinearizable whether to send stale reads but check them as linearizable ones, which must fail
  * @param results the parent of this run's folder
@@ -32,7 +32,7 @@ public record TestOptions(
         long seed,
         int nodes,
         int operationsPerSecond,
-        ClientLibrary driver,
+        ClientLibrary library,
         ServerKind server,
         boolean staleAsLinearizable,
         Path results,
@@ -52,7 +52,7 @@ public record TestOptions(
             long seed,
             int nodes,
             int operationsPerSecond,
-            ClientLibrary driver,
+            ClientLibrary library,
             ServerKind server,
             boolean staleAsLinearizable,
             Path results) {
@@ -63,7 +63,7 @@ public record TestOptions(
                 seed,
                 nodes,
                 operationsPerSecond,
-                driver,
+                library,
                 server,
                 staleAsLinearizable,
                 results,
@@ -97,7 +97,7 @@ public record TestOptions(
     }
 
     /** Returns the faults that fit into the time, as the seed chooses them. */
-    public FaultSchedule plan() {
+    public FaultSchedule schedule() {
         return FaultSchedule.of(seed, faults, time);
     }
 
@@ -113,7 +113,7 @@ public record TestOptions(
         again.append(" --nodes ").append(nodes).append(" --rate ").append(operationsPerSecond);
         again.append(" --server ").append(server.name());
         server.file().ifPresent(file -> again.append(" --server-path ").append(file));
-        again.append(driver == ClientLibrary.STUBS ? "" : " --driver " + driver.label());
+        again.append(library == ClientLibrary.STUBS ? "" : " --driver " + library.label());
         again.append(relays ? " --relays" : "");
         server.extraFlags().forEach(flag -> again.append(" --server-flag ").append(flag));
         return again.append(staleAsLinearizable ? " --stale-as-linearizable" : "")

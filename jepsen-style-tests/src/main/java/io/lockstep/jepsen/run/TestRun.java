@@ -69,7 +69,7 @@ public final class TestRun {
     private List<FaultProgress> slowFaults = List.of();
 
     /** The state in which two sites that share prefixes have ended; empty in other workloads. */
-    private Optional<FinalSiteState> ending = Optional.empty();
+    private Optional<FinalSiteState> finalState = Optional.empty();
 
     private TestRun(
             TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress, HistoryJournal journal) {
@@ -84,7 +84,7 @@ public final class TestRun {
         this.workload = WorkloadCatalog.create(
                 options.workload(),
                 ClientWorkerPool.THREADS,
-                options.server().provesStaleness() && options.driver().supportsExtensions());
+                options.server().provesStaleness() && options.library().supportsExtensions());
     }
 
     /**
@@ -113,12 +113,12 @@ public final class TestRun {
     }
 
     private RunResult runIn(Path folder) throws IOException {
-        FaultSchedule plan = options.plan();
-        announce(plan);
+        FaultSchedule schedule = options.schedule();
+        announce(schedule);
         progress.accept("history: " + journal.file());
-        Observed observed = observe(plan, folder);
+        Observed observed = observe(schedule, folder);
         journal.haltIfInterrupted();
-        judge(observed, plan);
+        judge(observed, schedule);
         if (options.features().contains(ClusterFeature.RELAYS)) {
             results.add(new CheckResult(
                     "hosts",
@@ -127,10 +127,10 @@ public final class TestRun {
                     List.of()));
         }
         results.add(ScenarioCoverageChecker.check(recorder.history(), faults, observed.counters()));
-        RunResult outcomes = new RunResult(
+        RunResult runResult = new RunResult(
                 options, observed.originNanos(), recorder.history(), faults, observed.states(), results, folder);
-        keep(outcomes, observed);
-        return outcomes;
+        keep(runResult, observed);
+        return runResult;
     }
 
     /**
@@ -149,15 +149,15 @@ public final class TestRun {
             PromotionHistoryRewriter promotions) {}
 
     /** Runs clients and faults on a cluster, and reads what the members hold in the end. */
-    private Observed observe(FaultSchedule plan, Path folder) throws IOException {
+    private Observed observe(FaultSchedule schedule, Path folder) throws IOException {
         try (Cluster cluster = RunSteps.startCluster(options, folder)) {
             long originNanos = System.nanoTime();
             NodeStatePoller states = new NodeStatePoller(cluster);
             Optional<EventLog> log = Optional.empty();
             try (states;
                     ParticipantGroup participants = ParticipantGroup.of(options, cluster);
-                    EventLogRecorder logRecorder = chronicle(cluster)) {
-                work(cluster, plan, originNanos);
+                    EventLogRecorder logRecorder = logRecorder(cluster)) {
+                work(cluster, schedule, originNanos);
                 recover(cluster);
                 new FinalReads(cluster, workload, recorder, options.seed())
                         .run()
@@ -191,7 +191,7 @@ public final class TestRun {
                 livenessProblems.isEmpty() ? members.awaitSameRevision() : members.newestRevision());
         Optional<EventLog> log = read(members);
         if (log.isPresent()) {
-            judge(seen, log.get(), leeway(cluster), folder);
+            judge(seen, log.get(), tolerances(cluster), folder);
         }
         return log;
     }
@@ -199,13 +199,13 @@ public final class TestRun {
     private void readSites(Cluster cluster) {
         boolean clocksMoved = faults.stream().anyMatch(fault -> fault.kind().movesClocks());
         try {
-            ending = Optional.of(new FinalSiteStateReader(cluster).read(restores, clocksMoved));
+            finalState = Optional.of(new FinalSiteStateReader(cluster).read(restores, clocksMoved));
         } catch (CallException | StatusRuntimeException e) {
             livenessProblems.add("the sites could not be read in the end: " + e.getMessage());
         }
     }
 
-    private CheckerTolerances leeway(Cluster cluster) {
+    private CheckerTolerances tolerances(Cluster cluster) {
         return new CheckerTolerances(
                 cluster.compactions(),
                 cluster.kind().sendsPrevKvFromStart(),
@@ -213,31 +213,31 @@ public final class TestRun {
                 OutageIntervals.of(faults, recorder.history()));
     }
 
-    private void announce(FaultSchedule plan) {
+    private void announce(FaultSchedule schedule) {
         progress.accept(String.format(
                 "%s, workload %s, %d nodes, seed %d, %d faults planned",
                 options.server().name(),
                 workload.name(),
                 options.nodes(),
                 options.seed(),
-                plan.steps().size()));
-        plan.steps()
+                schedule.steps().size()));
+        schedule.steps()
                 .forEach(step -> progress.accept(String.format(
                         "  plan: at %.1f s for %.1f s %s",
                         step.atMillis() / 1e3,
                         step.lastingMillis() / 1e3,
                         step.kind().label())));
         List<FaultKind> leftOut = options.faults().stream()
-                .filter(fault -> plan.steps().stream().noneMatch(step -> step.kind() == fault))
+                .filter(fault -> schedule.steps().stream().noneMatch(step -> step.kind() == fault))
                 .toList();
         if (!leftOut.isEmpty()) {
             progress.accept("no time for these faults, unless you raise --time:\n" + FaultKind.listByGroup(leftOut));
         }
     }
 
-    private void keep(RunResult outcomes, Observed observed) throws IOException {
-        Path folder = outcomes.folder();
-        for (Map.Entry<String, String> file : workload.edn(outcomes.history()).entrySet()) {
+    private void keep(RunResult runResult, Observed observed) throws IOException {
+        Path folder = runResult.folder();
+        for (Map.Entry<String, String> file : workload.edn(runResult.history()).entrySet()) {
             Files.writeString(folder.resolve(file.getKey()), file.getValue());
         }
         if (observed.log().isPresent()) {
@@ -246,19 +246,19 @@ public final class TestRun {
         if (!observed.promotions().all().isEmpty()) {
             HistoryFile.writePromotions(folder.resolve(HistoryFile.PROMOTIONS), observed.promotions());
         }
-        if (ending.isPresent()) {
-            HistoryFile.writeEnding(folder.resolve(HistoryFile.ENDING), ending.get());
+        if (finalState.isPresent()) {
+            HistoryFile.writeEnding(folder.resolve(HistoryFile.ENDING), finalState.get());
         }
-        HistoryFile.write(journal.file(), workload.name(), outcomes.history(), faults, observed.lives());
-        Files.writeString(folder.resolve("report.txt"), TextReport.of(outcomes));
-        Files.writeString(folder.resolve("report.html"), HtmlReport.of(outcomes));
+        HistoryFile.write(journal.file(), workload.name(), runResult.history(), faults, observed.lives());
+        Files.writeString(folder.resolve("report.txt"), TextReport.of(runResult));
+        Files.writeString(folder.resolve("report.html"), HtmlReport.of(runResult));
     }
 
     /**
      * Starts recording all changes if the members will compact their history or copy another site. Otherwise returns a
      * recorder without watches.
      */
-    private EventLogRecorder chronicle(Cluster cluster) {
+    private EventLogRecorder logRecorder(Cluster cluster) {
         if (cluster.shares()) {
             return new EventLogRecorder(List.of(), Cluster.CLIENT_PORT);
         }
@@ -273,21 +273,21 @@ public final class TestRun {
     }
 
     /** Saves the participants' records, so that {@code kv jepsen check} can use them, and checks them. */
-    private void judge(List<ParticipantHistory> seen, EventLog log, CheckerTolerances leeway, Path folder)
+    private void judge(List<ParticipantHistory> seen, EventLog log, CheckerTolerances tolerances, Path folder)
             throws IOException {
         if (!seen.isEmpty()) {
-            ParticipantHistory.write(folder.resolve(HistoryFile.PARTICIPANTS), seen, leeway);
-            seen.forEach(each -> results.addAll(each.check(log, leeway)));
+            ParticipantHistory.write(folder.resolve(HistoryFile.PARTICIPANTS), seen, tolerances);
+            seen.forEach(each -> results.addAll(each.check(log, tolerances)));
         }
     }
 
-    private void work(Cluster cluster, FaultSchedule plan, long originNanos) {
-        ClientStopCondition time = new ClientStopCondition(
+    private void work(Cluster cluster, FaultSchedule schedule, long originNanos) {
+        ClientStopCondition stopCondition = new ClientStopCondition(
                 recorder, workload::needsMoreTime, originNanos + options.time().toNanos());
-        BooleanSupplier keepGoing = () -> time.continuesAt(System.nanoTime());
+        BooleanSupplier keepGoing = () -> stopCondition.continuesAt(System.nanoTime());
         Nemesis nemesis = new Nemesis(
                 cluster,
-                plan,
+                schedule,
                 this::faultDone,
                 since -> OperationStatsChecker.writesBetween(recorder.history(), since, System.nanoTime()));
         Runnable faulting = () -> {
@@ -298,7 +298,7 @@ public final class TestRun {
                 promotions = new PromotionHistoryRewriter(nemesis.promotions());
                 restores = nemesis.restores();
                 slowFaults = nemesis.progress();
-                time.faultsEnded(System.nanoTime());
+                stopCondition.faultsEnded(System.nanoTime());
             }
         };
         try (ClientWorkerPool clients = new ClientWorkerPool(options, cluster, workload, recorder, keepGoing)) {
@@ -360,11 +360,11 @@ public final class TestRun {
                 .findFirst();
     }
 
-    private void judge(Observed observed, FaultSchedule plan) {
+    private void judge(Observed observed, FaultSchedule schedule) {
         List<Operation> history = recorder.history();
         CheckerInput input = new CheckerInput(history, observed.originNanos(), observed.lives());
         results.addAll(CheckerRunner.of(workload, input, observed.log(), observed.promotions()));
-        ending.ifPresent(sites -> results.addAll(SharedPrefixCheckers.of(input, sites)));
+        finalState.ifPresent(sites -> results.addAll(SharedPrefixCheckers.of(input, sites)));
         if (!options.staleAsLinearizable() && !WorkloadCatalog.shares(workload.name())) {
             results.add(StalenessChecker.check(
                     observed.promotions().surviving(history),
@@ -380,7 +380,8 @@ public final class TestRun {
         if (!slowFaults.isEmpty()) {
             results.add(ProgressChecker.check(slowFaults, observed.originNanos()));
         }
-        results.add(OperationStatsChecker.check(history, faults, plan.steps().size()));
+        results.add(
+                OperationStatsChecker.check(history, faults, schedule.steps().size()));
         if (!crashes.isEmpty()) {
             results.add(new CheckResult("harness", Verdict.UNKNOWN, "the test's own threads", crashes));
         }

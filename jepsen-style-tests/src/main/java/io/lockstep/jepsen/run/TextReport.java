@@ -19,23 +19,23 @@ public final class TextReport {
 
     private TextReport() {}
 
-    public static String of(RunResult outcomes) {
-        StringBuilder out = new StringBuilder(trade(new ConsistencyTradeoffTable(outcomes)));
+    public static String of(RunResult runResult) {
+        StringBuilder out = new StringBuilder(trade(new ConsistencyTradeoffTable(runResult)));
         out.append(String.format("%n%-18s %8s %8s %8s%n", "operation", "ok", "failed", "unknown"));
-        byAction(outcomes.history())
+        byAction(runResult.history())
                 .forEach((name, counts) -> out.append(String.format(
                         "%-18s %8d %8d %8d%n",
                         name,
                         counts.getOrDefault(Outcome.OK, 0),
                         counts.getOrDefault(Outcome.FAIL, 0),
                         counts.getOrDefault(Outcome.UNKNOWN, 0))));
-        return out + conclusion(outcomes);
+        return out + conclusion(runResult);
     }
 
     /** The faults, the verdicts, and where the full report is. */
-    public static String conclusion(RunResult outcomes) {
-        return faults(outcomes.faults()) + verdicts(outcomes.results()) + "results: "
-                + outcomes.folder().resolve("report.html") + System.lineSeparator();
+    public static String conclusion(RunResult runResult) {
+        return faults(runResult.faults()) + verdicts(runResult.results()) + "results: "
+                + runResult.folder().resolve("report.html") + System.lineSeparator();
     }
 
     /** The line that is printed when a fault is over. */

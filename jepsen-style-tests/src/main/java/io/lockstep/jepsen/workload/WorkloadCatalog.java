@@ -73,18 +73,19 @@ public final class WorkloadCatalog {
     }
 
     /** Returns this client library if it supports the workload, and otherwise the stubs. */
-    public static ClientLibrary runsOn(String name, ClientLibrary driver) {
-        return worksWith(name, driver) ? driver : ClientLibrary.STUBS;
+    public static ClientLibrary runsOn(String name, ClientLibrary library) {
+        return worksWith(name, library) ? library : ClientLibrary.STUBS;
     }
 
     /**
      * Returns whether a client library supports a workload. Sessions choose their own libraries. jetcd lacks Lockstep's
      * extensions, and does not return the revision of a compaction.
      */
-    public static boolean worksWith(String name, ClientLibrary driver) {
+    public static boolean worksWith(String name, ClientLibrary library) {
         return switch (name) {
-            case SessionWorkload.NAME, StandbyWorkload.NAME, SharedPrefixWorkload.NAME -> driver == ClientLibrary.STUBS;
-            case StalenessWorkload.NAME, AckWorkload.NAME, CompactionWorkload.NAME -> driver.supportsExtensions();
+            case SessionWorkload.NAME, StandbyWorkload.NAME, SharedPrefixWorkload.NAME ->
+                library == ClientLibrary.STUBS;
+            case StalenessWorkload.NAME, AckWorkload.NAME, CompactionWorkload.NAME -> library.supportsExtensions();
             default -> true;
         };
     }

@@ -9,15 +9,15 @@ import org.junit.jupiter.api.Test;
 final class ViolationCollectorTest {
     @Test
     void result_moreThanAreKept_countsTheRest() {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         for (int i = 0; i < ViolationCollector.MAX_KEPT; i++) {
-            findings.violation("violation");
-            findings.inconclusive("doubt");
+            violations.violation("violation");
+            violations.inconclusive("doubt");
         }
-        assertThat(findings.result("checker", "summary").problems()).hasSize(2 * ViolationCollector.MAX_KEPT);
-        findings.violation("violation");
-        findings.inconclusive("doubt");
-        assertThat(findings.result("checker", "summary").problems())
+        assertThat(violations.result("checker", "summary").problems()).hasSize(2 * ViolationCollector.MAX_KEPT);
+        violations.violation("violation");
+        violations.inconclusive("doubt");
+        assertThat(violations.result("checker", "summary").problems())
                 .hasSize(2 * ViolationCollector.MAX_KEPT + 2)
                 .contains("and 1 more violations", "and 1 more doubts");
     }

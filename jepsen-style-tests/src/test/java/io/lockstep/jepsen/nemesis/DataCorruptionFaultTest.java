@@ -50,11 +50,11 @@ class DataCorruptionFaultTest {
             byte[] rows = "row".repeat(3000).getBytes(StandardCharsets.UTF_8);
             DurableFiles.write(table, rows);
 
-            FileCorruption damage = FileCorruption.inflict(table, FileCorruption.Way.CUT, 0.5);
+            FileCorruption corruption = FileCorruption.inflict(table, FileCorruption.Way.CUT, 0.5);
             cutPower(disk);
             assertThat(table).hasSize(rows.length / 2);
 
-            damage.repair();
+            corruption.repair();
             cutPower(disk);
             assertThat(table).hasBinaryContent(rows);
         } finally {

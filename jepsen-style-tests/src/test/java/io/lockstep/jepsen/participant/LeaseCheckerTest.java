@@ -23,7 +23,7 @@ class LeaseCheckerTest {
     private boolean attached = true;
     private Long revokeSentNanos;
     private long toldNanos;
-    private CheckerTolerances leeway = new CheckerTolerances(List.of(), true, 0, List.of());
+    private CheckerTolerances tolerances = new CheckerTolerances(List.of(), true, 0, List.of());
 
     private LeaseCheckerTest() {
         renewals.add(new LeaseLifetime.Renewal(0, SECOND / 10, 3));
@@ -44,10 +44,10 @@ class LeaseCheckerTest {
                 .filter(change -> change.after() == null)
                 .map(change -> new WatchMessage.ReceivedEvent(change, null))
                 .toList();
-        List<WatchMessage> told = seen.isEmpty() ? List.of() : List.of(new WatchMessage.Events(9, toldNanos, seen));
-        LeaseLifetime life = new LeaseLifetime(7, List.of(A, B), attached, renewals, revokeSentNanos);
-        WatchRecord watch = new WatchRecord("w", WatchSpec.allBelow("l/"), 100, told);
-        return LeaseChecker.check(List.of(life), List.of(watch), new EventLog(log, 9), leeway);
+        List<WatchMessage> messages = seen.isEmpty() ? List.of() : List.of(new WatchMessage.Events(9, toldNanos, seen));
+        LeaseLifetime lifetime = new LeaseLifetime(7, List.of(A, B), attached, renewals, revokeSentNanos);
+        WatchRecord watch = new WatchRecord("w", WatchSpec.allBelow("l/"), 100, messages);
+        return LeaseChecker.check(List.of(lifetime), List.of(watch), new EventLog(log, 9), tolerances);
     }
 
     @Test
@@ -67,7 +67,7 @@ class LeaseCheckerTest {
     void check_goneAsEarlyAsItsClockMayBeFast_isValid() {
         toldNanos = 5 * SECOND / 2;
         assertThat(check().problems()).singleElement().asString().startsWith("ended 0.500 s early");
-        leeway = new CheckerTolerances(List.of(), true, 0.25, List.of());
+        tolerances = new CheckerTolerances(List.of(), true, 0.25, List.of());
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
         toldNanos = 2 * SECOND;
         assertThat(check().problems()).singleElement().asString().startsWith("ended 0.400 s early");
@@ -77,7 +77,7 @@ class LeaseCheckerTest {
     void check_goneLongAfterItsTime_isInvalid_butForTroubles() {
         toldNanos = 17 * SECOND;
         assertThat(check().problems()).singleElement().asString().startsWith("ended 13.900 s late");
-        leeway = new CheckerTolerances(
+        tolerances = new CheckerTolerances(
                 List.of(), true, 0, List.of(new CheckerTolerances.FaultInterval(2 * SECOND, 5 * SECOND)));
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
     }
@@ -155,7 +155,7 @@ class LeaseCheckerTest {
                 List.of(new LeaseLifetime(7, List.of(A, B), true, renewals, null)),
                 List.of(new WatchRecord("one", all, 100, one), new WatchRecord("other", all, 100, other)),
                 new EventLog(log, 9),
-                leeway);
+                tolerances);
         assertThat(result.problems()).singleElement().asString().startsWith("ended 0.500 s early");
     }
 

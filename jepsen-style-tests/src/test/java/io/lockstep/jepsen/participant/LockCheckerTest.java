@@ -47,8 +47,8 @@ final class LockCheckerTest {
     }
 
     private CheckResult check(double clockDrift) {
-        CheckerTolerances leeway = new CheckerTolerances(List.of(), true, clockDrift, List.of());
-        return LockChecker.check(holds, new EventLog(log, log.size() + 1L), leeway);
+        CheckerTolerances tolerances = new CheckerTolerances(List.of(), true, clockDrift, List.of());
+        return LockChecker.check(holds, new EventLog(log, log.size() + 1L), tolerances);
     }
 
     @Test

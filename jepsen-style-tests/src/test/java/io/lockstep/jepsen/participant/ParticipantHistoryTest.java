@@ -29,8 +29,8 @@ final class ParticipantHistoryTest {
     @TempDir
     Path folder;
 
-    private static ParticipantHistory watches(WatchMessage... told) {
-        WatchRecord record = new WatchRecord("w", WatchSpec.allBelow("w/"), 5, List.of(told));
+    private static ParticipantHistory watches(WatchMessage... messages) {
+        WatchRecord record = new WatchRecord("w", WatchSpec.allBelow("w/"), 5, List.of(messages));
         return new ParticipantHistory(ParticipantHistory.Kind.WATCHES, List.of(record), List.of(), List.of());
     }
 
@@ -42,10 +42,11 @@ final class ParticipantHistoryTest {
                 new WatchMessage.Broken("gone"),
                 new WatchMessage.Created(2, 4, 4),
                 new WatchMessage.Events(4, 9, List.of(new WatchMessage.ReceivedEvent(DELETION, PUT.after()))));
-        LeaseLifetime life =
+        LeaseLifetime lifetime =
                 new LeaseLifetime(7, List.of("l/1"), true, List.of(new LeaseLifetime.Renewal(1, 2, 3)), null);
         LockHold hold = new LockHold("l/lock", 5, 1, 2, 3, List.of(new LockHold.Write("5.0", LockHold.Outcome.DONE)));
-        return new ParticipantHistory(ParticipantHistory.Kind.WATCHES, watches.watches(), List.of(life), List.of(hold));
+        return new ParticipantHistory(
+                ParticipantHistory.Kind.WATCHES, watches.watches(), List.of(lifetime), List.of(hold));
     }
 
     @Test

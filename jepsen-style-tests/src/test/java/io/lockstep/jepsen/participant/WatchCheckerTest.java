@@ -47,8 +47,8 @@ class WatchCheckerTest {
     private static final WatchMessage.Events SECOND = events(3, seen(BOTH_A, A2), seen(BOTH_B, null));
     private static final WatchMessage.Events LAST = events(5, seen(DELETE_A, A3));
 
-    private static CheckResult check(WatchSpec spec, WatchMessage... told) {
-        return check(List.of(new WatchRecord("w", spec, 5, List.of(told))));
+    private static CheckResult check(WatchSpec spec, WatchMessage... messages) {
+        return check(List.of(new WatchRecord("w", spec, 5, List.of(messages))));
     }
 
     private static CheckResult check(List<WatchRecord> records) {
@@ -101,9 +101,11 @@ class WatchCheckerTest {
     /** A write took effect after its client had stopped waiting. */
     @Test
     void check_changeBehindWhatItWasGivenTimeFor_mayBeLeftOut() {
-        List<WatchMessage> told = List.of(created(1, 2), FIRST, SECOND);
-        assertThat(check(List.of(new WatchRecord("w", ALL, 4, told))).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(check(List.of(new WatchRecord("w", ALL, 5, told))).verdict()).isEqualTo(Verdict.INVALID);
+        List<WatchMessage> messages = List.of(created(1, 2), FIRST, SECOND);
+        assertThat(check(List.of(new WatchRecord("w", ALL, 4, messages))).verdict())
+                .isEqualTo(Verdict.VALID);
+        assertThat(check(List.of(new WatchRecord("w", ALL, 5, messages))).verdict())
+                .isEqualTo(Verdict.INVALID);
     }
 
     @Test
@@ -125,8 +127,8 @@ class WatchCheckerTest {
         CheckerTolerances forgetful = new CheckerTolerances(List.of(), false, 0, List.of());
         WatchMessage.Events first = events(3, seen(BOTH_A, null), seen(BOTH_B, null));
         WatchMessage.Events last = events(5, seen(DELETE_A, null));
-        List<WatchMessage> told = List.of(created(3, 3), first, LAST);
-        assertThat(WatchChecker.check(List.of(new WatchRecord("w", ALL, 5, told)), LOG, forgetful)
+        List<WatchMessage> messages = List.of(created(3, 3), first, LAST);
+        assertThat(WatchChecker.check(List.of(new WatchRecord("w", ALL, 5, messages)), LOG, forgetful)
                         .verdict())
                 .isEqualTo(Verdict.VALID);
         List<WatchMessage> later = List.of(created(3, 3), first, last);
@@ -149,38 +151,39 @@ class WatchCheckerTest {
 
     static Stream<Arguments> faults() {
         return Stream.of(
-                fault("missed in between", told -> told.remove(SECOND)),
-                fault("missed at the end", told -> told.remove(LAST)),
-                fault("told twice", told -> told.add(2, FIRST)),
-                fault("told out of order", told -> {
-                    told.remove(FIRST);
-                    told.add(2, FIRST);
+                fault("missed in between", messages -> messages.remove(SECOND)),
+                fault("missed at the end", messages -> messages.remove(LAST)),
+                fault("told twice", messages -> messages.add(2, FIRST)),
+                fault("told out of order", messages -> {
+                    messages.remove(FIRST);
+                    messages.add(2, FIRST);
                 }),
-                fault("half a revision", told -> told.set(2, events(3, seen(BOTH_A, A2)))),
-                fault("a revision in two answers", told -> {
-                    told.set(2, events(3, seen(BOTH_A, A2)));
-                    told.add(3, events(3, seen(BOTH_B, null)));
+                fault("half a revision", messages -> messages.set(2, events(3, seen(BOTH_A, A2)))),
+                fault("a revision in two answers", messages -> {
+                    messages.set(2, events(3, seen(BOTH_A, A2)));
+                    messages.add(3, events(3, seen(BOTH_B, null)));
                 }),
-                fault("another value", told -> told.set(1, events(2, seen(new Change(2, "w/a", A3), null)))),
-                fault("another value before", told -> told.set(3, events(5, seen(DELETE_A, A2)))),
-                fault("no value before", told -> told.set(3, events(5, seen(DELETE_A, null)))),
-                fault("what was not asked for", told -> told.add(3, events(4, seen(ELSEWHERE, null)))),
-                fault("what never happened", told -> told.add(events(6, seen(new Change(6, "w/c", B3), null)))),
-                fault("by a member that is behind", told -> told.set(3, events(4, seen(DELETE_A, A3)))),
-                fault("progress that overtakes an event", told -> told.add(2, new WatchMessage.Progress(3))),
-                fault("progress that goes back", told -> told.add(new WatchMessage.Progress(4))),
-                fault("progress that never was", told -> told.add(new WatchMessage.Progress(6))),
-                fault("again after a broken stream", told -> {
-                    told.add(new WatchMessage.Broken("gone"));
-                    told.add(created(5, 5));
-                    told.add(LAST);
+                fault("another value", messages -> messages.set(1, events(2, seen(new Change(2, "w/a", A3), null)))),
+                fault("another value before", messages -> messages.set(3, events(5, seen(DELETE_A, A2)))),
+                fault("no value before", messages -> messages.set(3, events(5, seen(DELETE_A, null)))),
+                fault("what was not asked for", messages -> messages.add(3, events(4, seen(ELSEWHERE, null)))),
+                fault("what never happened", messages -> messages.add(events(6, seen(new Change(6, "w/c", B3), null)))),
+                fault("by a member that is behind", messages -> messages.set(3, events(4, seen(DELETE_A, A3)))),
+                fault("progress that overtakes an event", messages -> messages.add(2, new WatchMessage.Progress(3))),
+                fault("progress that goes back", messages -> messages.add(new WatchMessage.Progress(4))),
+                fault("progress that never was", messages -> messages.add(new WatchMessage.Progress(6))),
+                fault("again after a broken stream", messages -> {
+                    messages.add(new WatchMessage.Broken("gone"));
+                    messages.add(created(5, 5));
+                    messages.add(LAST);
                 }),
-                fault("cancelled", told -> told.add(new WatchMessage.Canceled(1, ""))),
-                fault("cancelled behind what it was told", told -> told.add(new WatchMessage.Canceled(3, ""))),
+                fault("cancelled", messages -> messages.add(new WatchMessage.Canceled(1, ""))),
+                fault("cancelled behind what it was told", messages -> messages.add(new WatchMessage.Canceled(3, ""))),
                 fault(
                         "another value beside the right one",
-                        told -> told.set(1, events(2, seen(new Change(2, "w/a", A3), null), seen(PUT_A, null)))),
-                fault("created in the future", told -> told.set(0, created(1, 9))),
+                        messages ->
+                                messages.set(1, events(2, seen(new Change(2, "w/a", A3), null), seen(PUT_A, null)))),
+                fault("created in the future", messages -> messages.set(0, created(1, 9))),
                 fault("never created", List::clear));
     }
 
@@ -191,17 +194,17 @@ class WatchCheckerTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
     void check_oneFault_isInvalid(String name, Consumer<List<WatchMessage>> change) {
-        List<WatchMessage> told = new ArrayList<>(List.of(created(1, 2), FIRST, SECOND, LAST));
-        assertThat(check(ALL, told.toArray(WatchMessage[]::new)).verdict()).isEqualTo(Verdict.VALID);
-        change.accept(told);
+        List<WatchMessage> messages = new ArrayList<>(List.of(created(1, 2), FIRST, SECOND, LAST));
+        assertThat(check(ALL, messages.toArray(WatchMessage[]::new)).verdict()).isEqualTo(Verdict.VALID);
+        change.accept(messages);
         WatchRecord good = new WatchRecord("good", ALL, 5, List.of(created(1, 2), FIRST, SECOND, LAST));
-        CheckResult result = check(List.of(good, new WatchRecord(name, ALL, 5, told)));
+        CheckResult result = check(List.of(good, new WatchRecord(name, ALL, 5, messages)));
         assertThat(result.verdict()).as(result.toString()).isEqualTo(Verdict.INVALID);
         assertThat(result.problems()).hasSize(1);
     }
 
-    private static Verdict checkShort(WatchMessage... told) {
-        return check(List.of(new WatchRecord("s", ALL, 0, List.of(told)))).verdict();
+    private static Verdict checkShort(WatchMessage... messages) {
+        return check(List.of(new WatchRecord("s", ALL, 0, List.of(messages)))).verdict();
     }
 
     @Test
@@ -214,10 +217,10 @@ class WatchCheckerTest {
                 .isEqualTo(Verdict.INVALID);
     }
 
-    private static CheckResult checkAfterCompactionTo(long revision, WatchSpec spec, WatchMessage... told) {
-        CheckerTolerances leeway =
+    private static CheckResult checkAfterCompactionTo(long revision, WatchSpec spec, WatchMessage... messages) {
+        CheckerTolerances tolerances =
                 new CheckerTolerances(List.of(new RequestedCompaction(revision, 0)), true, 0, List.of());
-        return WatchChecker.check(List.of(new WatchRecord("w", spec, 5, List.of(told))), LOG, leeway);
+        return WatchChecker.check(List.of(new WatchRecord("w", spec, 5, List.of(messages))), LOG, tolerances);
     }
 
     @Test

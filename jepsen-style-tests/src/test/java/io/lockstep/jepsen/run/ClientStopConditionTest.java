@@ -19,16 +19,16 @@ final class ClientStopConditionTest {
     private static final Action DELETE = new Action.Delete("k");
 
     private final HistoryRecorder recorder = new HistoryRecorder();
-    private final ClientStopCondition time = new ClientStopCondition(recorder, () -> false, PLANNED_END);
+    private final ClientStopCondition stopCondition = new ClientStopCondition(recorder, () -> false, PLANNED_END);
 
     @Test
     void clients_whoseActionsAllSucceeded_stopAtThePlannedTime() {
         fail(WRITE);
         succeed(WRITE);
-        time.faultsEnded(500);
+        stopCondition.faultsEnded(500);
 
-        assertThat(time.continuesAt(PLANNED_END - 1)).isTrue();
-        assertThat(time.continuesAt(PLANNED_END)).isFalse();
+        assertThat(stopCondition.continuesAt(PLANNED_END - 1)).isTrue();
+        assertThat(stopCondition.continuesAt(PLANNED_END)).isFalse();
     }
 
     @Test
@@ -36,30 +36,30 @@ final class ClientStopConditionTest {
         succeed(WRITE);
         long late = PLANNED_END + 2 * OVERTIME;
 
-        assertThat(time.continuesAt(late)).isTrue();
-        time.faultsEnded(late);
-        assertThat(time.continuesAt(late)).isFalse();
+        assertThat(stopCondition.continuesAt(late)).isTrue();
+        stopCondition.faultsEnded(late);
+        assertThat(stopCondition.continuesAt(late)).isFalse();
     }
 
     @Test
     void clients_withAnActionThatOnlyFailed_workUntilItSucceeds() {
         succeed(WRITE);
         fail(DELETE);
-        time.faultsEnded(500);
+        stopCondition.faultsEnded(500);
 
-        assertThat(time.continuesAt(PLANNED_END + OVERTIME - 1)).isTrue();
+        assertThat(stopCondition.continuesAt(PLANNED_END + OVERTIME - 1)).isTrue();
         succeed(DELETE);
-        assertThat(time.continuesAt(PLANNED_END + OVERTIME - 1)).isFalse();
+        assertThat(stopCondition.continuesAt(PLANNED_END + OVERTIME - 1)).isFalse();
     }
 
     @Test
     void overtime_afterALateFault_beginsAtItsEndAndIsBounded() {
         fail(DELETE);
         long late = PLANNED_END + 2 * OVERTIME;
-        time.faultsEnded(late);
+        stopCondition.faultsEnded(late);
 
-        assertThat(time.continuesAt(late + OVERTIME - 1)).isTrue();
-        assertThat(time.continuesAt(late + OVERTIME)).isFalse();
+        assertThat(stopCondition.continuesAt(late + OVERTIME - 1)).isTrue();
+        assertThat(stopCondition.continuesAt(late + OVERTIME)).isFalse();
     }
 
     private void succeed(Action action) {

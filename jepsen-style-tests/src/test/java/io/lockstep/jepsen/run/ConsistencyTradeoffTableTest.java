@@ -44,9 +44,9 @@ final class ConsistencyTradeoffTableTest {
 
     @Test
     void reports_ofAPartition_beginWithBothSides() {
-        RunResult outcomes = outcomes(FaultKind.PARTITION_LEADER, true);
+        RunResult runResult = runResult(FaultKind.PARTITION_LEADER, true);
 
-        assertThat(TextReport.of(outcomes)).startsWith("""
+        assertThat(TextReport.of(runResult)).startsWith("""
 
                 What the clients got while a minority was cut off (1 partition, 4.0 s):
 
@@ -60,7 +60,7 @@ final class ConsistencyTradeoffTableTest {
                 linearizable read     0 of 1        -      200.0 ms        -
                 write                 0 of 1        -         1.5 s        -
                 """).doesNotContain("{");
-        assertThat(HtmlReport.of(outcomes))
+        assertThat(HtmlReport.of(runResult))
                 .containsSubsequence("Majority side", "Cut-off side", "<td>2.5 s", "operations in", "What happened");
     }
 
@@ -70,7 +70,7 @@ final class ConsistencyTradeoffTableTest {
                 answered(call(2, new Action.Read("k", Consistency.BOUNDED), 2_000, 1), 1),
                 call(2, new Action.Read("k", Consistency.BOUNDED_HERE), 2_000, 1));
 
-        assertThat(new ConsistencyTradeoffTable(outcomes(FaultKind.PARTITION_LEADER, true, history))
+        assertThat(new ConsistencyTradeoffTable(runResult(FaultKind.PARTITION_LEADER, true, history))
                         .sides()
                         .get("Majority side"))
                 .extracting(row -> row.get(0) + ": " + row.get(1))
@@ -80,7 +80,7 @@ final class ConsistencyTradeoffTableTest {
     @ParameterizedTest
     @CsvSource({"PARTITION_BRIDGE, true", "PARTITION_RING, true", "KILL_ONE, true", "PARTITION_LEADER, false"})
     void sides_noNodeWasCutOff_areOneForTheWholeRun(FaultKind kind, boolean effective) {
-        assertThat(new ConsistencyTradeoffTable(outcomes(kind, effective)).sides())
+        assertThat(new ConsistencyTradeoffTable(runResult(kind, effective)).sides())
                 .containsOnlyKeys("All nodes");
     }
 
@@ -96,7 +96,7 @@ final class ConsistencyTradeoffTableTest {
                 workload.ended(1, call(2, workload.next(1, random), 0, 1));
                 workload.ended(2, call(3, workload.next(2, random), 0, 1));
             }
-            assertThat(new ConsistencyTradeoffTable(outcomes(FaultKind.PARTITION_LEADER, true, history))
+            assertThat(new ConsistencyTradeoffTable(runResult(FaultKind.PARTITION_LEADER, true, history))
                             .sides()
                             .get("Cut-off side"))
                     .hasSize(6);
@@ -114,11 +114,11 @@ final class ConsistencyTradeoffTableTest {
                 0, 0, call.node(), call.action(), call.invokedNanos(), call.returnedNanos(), Outcome.OK, answer, null);
     }
 
-    private static RunResult outcomes(FaultKind kind, boolean effective) {
-        return outcomes(kind, effective, HISTORY);
+    private static RunResult runResult(FaultKind kind, boolean effective) {
+        return runResult(kind, effective, HISTORY);
     }
 
-    private static RunResult outcomes(FaultKind kind, boolean effective, List<Operation> history) {
+    private static RunResult runResult(FaultKind kind, boolean effective, List<Operation> history) {
         Path folder = Path.of("results");
         LockstepServer server = LockstepServer.onClassPath(List.of());
         TestOptions options = new TestOptions(

@@ -268,10 +268,10 @@ final class MixedVersionsTest {
     /** A member refuses any addition as "unhealthy" until it has connected again to the one that was restarted. */
     private Throwable refusalOfAnIpv6Member() {
         AtomicReference<Throwable> refusal = new AtomicReference<>();
-        AdminClient operator = new AdminClient(HOST + ":" + clientPorts.get(0), AdminClient.TIMEOUT);
+        AdminClient admin = new AdminClient(HOST + ":" + clientPorts.get(0), AdminClient.TIMEOUT);
         until(() -> {
             refusal.set(catchThrowable(
-                    () -> operator.ask(client -> client.cluster().add(List.of(IPV6), false))));
+                    () -> admin.ask(client -> client.cluster().add(List.of(IPV6), false))));
             return !String.valueOf(refusal.get()).contains("unhealthy cluster");
         });
         return refusal.get();

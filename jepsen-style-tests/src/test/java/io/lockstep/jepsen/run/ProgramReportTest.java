@@ -101,7 +101,7 @@ final class ProgramReportTest {
     private String report() {
         output.finish();
         List<ProgramExit> exits = List.of(new ProgramExit("copy 1", 7, OptionalInt.of(3), output.lines()));
-        RunResult outcomes = new RunResult(
+        RunResult runResult = new RunResult(
                 options(),
                 0,
                 List.of(),
@@ -109,6 +109,6 @@ final class ProgramReportTest {
                 List.of(),
                 List.of(ProgramChecker.exits("program", exits)),
                 folder);
-        return ProgramReport.of(new ProgramOptions(options(), List.of("true"), 1, null), outcomes, exits);
+        return ProgramReport.of(new ProgramOptions(options(), List.of("true"), 1, null), runResult, exits);
     }
 }

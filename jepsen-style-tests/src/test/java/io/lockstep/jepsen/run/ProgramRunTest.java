@@ -88,10 +88,10 @@ final class ProgramRunTest {
                 + " etcdctl --dial-timeout 60s --command-timeout 60s $step; done; exit 3";
         List<String> command = List.of("env", pathWithEtcdctl(), "sh", "-c", script);
 
-        RunResult outcomes = run(new ProgramOptions(options(folder, "copies", 300, 1), command, 1, "false"));
+        RunResult runResult = run(new ProgramOptions(options(folder, "copies", 300, 1), command, 1, "false"));
 
-        assertThat(outcomes.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(TextReport.conclusion(outcomes)).contains("exited with 3", "turned on authentication");
+        assertThat(runResult.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(TextReport.conclusion(runResult)).contains("exited with 3", "turned on authentication");
     }
 
     @Test
@@ -112,12 +112,12 @@ final class ProgramRunTest {
                 "until [ -e \"$0/holder$JEPSEN_COPY\" ]; do etcdctl lock --ttl 4 ink -- sh -c \"$1\" \"$0\"; done; true";
         List<String> command = List.of("env", pathWithEtcdctl(), "sh", "-c", worker, folder.toString(), held);
 
-        RunResult outcomes =
+        RunResult runResult =
                 run(new ProgramOptions(options(folder, "pause-copy", 120, 1), command, 2, "echo broken; exit 7"));
 
-        assertThat(outcomes.faults()).anyMatch(fault -> fault.detail().endsWith("lost ink (longest TTL 4 s)"));
-        assertThat(outcomes.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(TextReport.conclusion(outcomes))
+        assertThat(runResult.faults()).anyMatch(fault -> fault.detail().endsWith("lost ink (longest TTL 4 s)"));
+        assertThat(runResult.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(TextReport.conclusion(runResult))
                 .containsSubsequence("2 of 2 exited with 0", "check exited with 7", "broken");
     }
 
@@ -136,14 +136,14 @@ final class ProgramRunTest {
                 : ChildJvmCommand.command("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"));
         String program = runner.stream().map(ShellQuoting::of).collect(Collectors.joining(" ")) + " " + EXAMPLES + file;
 
-        RunResult outcomes = run(new ProgramOptions(
+        RunResult runResult = run(new ProgramOptions(
                 options(folder, "partition,kill-leader,copies", 300, 3),
                 List.of("sh", "-c", program + " " + version),
                 3,
                 program + " check"));
 
-        assertThat(outcomes.verdict()).as(TextReport.conclusion(outcomes)).isEqualTo(verdict);
-        assertThat(outcomes.folder().resolve("check.log"))
+        assertThat(runResult.verdict()).as(TextReport.conclusion(runResult)).isEqualTo(verdict);
+        assertThat(runResult.folder().resolve("check.log"))
                 .content()
                 .containsPattern(verdict == Verdict.VALID ? ": 0 lost" : ": [1-9]\\d* lost");
     }

@@ -66,8 +66,8 @@ final class RealFaultsTest {
                 lockstep(),
                 false,
                 RESULTS);
-        RunResult outcomes = TestRun.run(options, line -> {});
-        assertThat(outcomes.faults()).as(TextReport.of(outcomes)).isNotEmpty().allMatch(FaultRecord::effective);
+        RunResult runResult = TestRun.run(options, line -> {});
+        assertThat(runResult.faults()).as(TextReport.of(runResult)).isNotEmpty().allMatch(FaultRecord::effective);
     }
 
     @Test
@@ -108,10 +108,12 @@ final class RealFaultsTest {
     }
 
     private static void check(MatrixCell cell, ServerKind server) throws IOException {
-        RunResult outcomes =
+        RunResult runResult =
                 TestRun.run(cell.options(server, RESULTS), line -> System.out.println(cell + ": " + line.strip()));
-        System.out.println(TextReport.of(outcomes));
-        assertThat(cell.isMetBy(outcomes.results())).as(TextReport.of(outcomes)).isTrue();
-        assertThat(outcomes.faults()).isNotEmpty().allMatch(FaultRecord::effective);
+        System.out.println(TextReport.of(runResult));
+        assertThat(cell.isMetBy(runResult.results()))
+                .as(TextReport.of(runResult))
+                .isTrue();
+        assertThat(runResult.faults()).isNotEmpty().allMatch(FaultRecord::effective);
     }
 }

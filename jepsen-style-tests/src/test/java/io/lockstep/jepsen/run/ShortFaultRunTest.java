@@ -40,12 +40,12 @@ final class ShortFaultRunTest {
                 Path.of("target", "jepsen"),
                 true);
 
-        RunResult outcomes = TestRun.run(options, System.out::println);
+        RunResult runResult = TestRun.run(options, System.out::println);
 
-        String report = TextReport.of(outcomes);
+        String report = TextReport.of(runResult);
         System.out.println(report);
-        assertThat(outcomes.verdict()).as(report).isEqualTo(Verdict.VALID);
-        assertThat(outcomes.faults())
+        assertThat(runResult.verdict()).as(report).isEqualTo(Verdict.VALID);
+        assertThat(runResult.faults())
                 .allMatch(FaultRecord::effective)
                 .extracting(FaultRecord::kind)
                 .containsAll(FAULTS);

@@ -31,8 +31,8 @@ final class SoakTest {
         MachineRequirements.require(
                 MachineCapability.HOSTS, MachineCapability.DISKS, MachineCapability.CLOCKS, MachineCapability.LINKS);
         Path results = Path.of("target", "soak");
-        MatrixRunner run = new MatrixRunner(LockstepServer.onClassPath(List.of()), results, System.out::println);
-        MatrixRunner.Ran ran = run.run(cell);
+        MatrixRunner runner = new MatrixRunner(LockstepServer.onClassPath(List.of()), results, System.out::println);
+        MatrixRunner.Ran ran = runner.run(cell);
         assertThat(ran.asExpected()).as(ran.result().toString()).isTrue();
     }
 }

@@ -72,7 +72,7 @@ final class UpgradeTest {
                 released,
                 false,
                 Path.of("target", "jepsen"));
-        RunResult outcomes = TestRun.run(
+        RunResult runResult = TestRun.run(
                 options,
                 cluster -> {
                     useNewest(cluster, 1);
@@ -91,8 +91,8 @@ final class UpgradeTest {
                     }
                 },
                 System.out::println);
-        System.out.println(table(stages, outcomes.history()) + TextReport.of(outcomes));
-        assertThat(outcomes.verdict()).as(TextReport.of(outcomes)).isEqualTo(Verdict.VALID);
+        System.out.println(table(stages, runResult.history()) + TextReport.of(runResult));
+        assertThat(runResult.verdict()).as(TextReport.of(runResult)).isEqualTo(Verdict.VALID);
     }
 
     private static void useNewest(Cluster cluster, int node) {

@@ -35,7 +35,7 @@ public final class Bank {
     private final KvClient client;
     private final List<Endpoint> endpoints;
     private final Options options;
-    private final ExampleKeyPrefix names = ExampleKeyPrefix.fresh("bank");
+    private final ExampleKeyPrefix keyPrefix = ExampleKeyPrefix.fresh("bank");
     private final List<Auditor> auditors;
     private final LongAdder transfers = new LongAdder();
     private final LongAdder conflicts = new LongAdder();
@@ -139,8 +139,8 @@ public final class Bank {
                 .add("auditor", auditors.size(), (number, open) -> auditAll(auditors.get(number), open))
                 .run(options.time());
         Duration took = Duration.ofNanos(System.nanoTime() - start);
-        long finalSum = sum(client.keys().read(names.all(), GetOptions.DEFAULT.withPrefix()));
-        names.removeAll(client);
+        long finalSum = sum(client.keys().read(keyPrefix.all(), GetOptions.DEFAULT.withPrefix()));
+        keyPrefix.removeAll(client);
         return new Result(
                 auditors.stream().map(Auditor::audits).toList(),
                 transfers.sum(),
@@ -153,7 +153,7 @@ public final class Bank {
     }
 
     private ByteString account(int number) {
-        return names.key(String.format("%03d", number));
+        return keyPrefix.key(String.format("%03d", number));
     }
 
     private void transferAll(int customer, BooleanSupplier open) {
@@ -205,7 +205,7 @@ public final class Bank {
 
     /** Audits the members in turn. */
     private void auditAll(Auditor auditor, BooleanSupplier open) {
-        RangeRequest all = auditor.how().toRequest(names.all());
+        RangeRequest all = auditor.how().toRequest(keyPrefix.all());
         for (int turn = 0; open.getAsBoolean(); turn++) {
             Endpoint member = endpoints.get(turn % endpoints.size());
             try {

@@ -127,14 +127,14 @@ public final class Document {
      * @throws ClientException if creating the document or reading it at the end fails
      */
     public static Result run(List<KvClient> clients, Options options) {
-        ExampleKeyPrefix names = ExampleKeyPrefix.fresh("document");
+        ExampleKeyPrefix keyPrefix = ExampleKeyPrefix.fresh("document");
         List<Keyspace> views = clients.stream()
-                .map(client -> client.keys().withPrefix(names.prefix()))
+                .map(client -> client.keys().withPrefix(keyPrefix.prefix()))
                 .toList();
         try {
             return new Document(views, options).run(Runnable::run);
         } finally {
-            names.removeAll(clients.get(0));
+            keyPrefix.removeAll(clients.get(0));
         }
     }
 

@@ -43,7 +43,7 @@ public final class FailoverShop {
 
     private final Options options;
     private final Consumer<String> progress;
-    private final ExampleKeyPrefix names = ExampleKeyPrefix.fresh("sites");
+    private final ExampleKeyPrefix keyPrefix = ExampleKeyPrefix.fresh("sites");
     private final Keyspace shop;
     private final Site a;
     private final Site b;
@@ -129,7 +129,7 @@ public final class FailoverShop {
     private FailoverShop(Clients clients, Options options, Consumer<String> progress) {
         this.options = options;
         this.progress = progress;
-        this.shop = clients.both().keys().withPrefix(names.prefix());
+        this.shop = clients.both().keys().withPrefix(keyPrefix.prefix());
         this.a = site("a", clients.a());
         this.b = site("b", clients.b());
         this.remaining = List.of(a, b);
@@ -137,7 +137,7 @@ public final class FailoverShop {
 
     private Site site(String letter, KvClient client) {
         String name = "site " + letter + " (" + client.endpoints().get(0) + ")";
-        Keyspace keys = client.keys().withPrefix(names.prefix());
+        Keyspace keys = client.keys().withPrefix(keyPrefix.prefix());
         return new Site(name, client, keys, new StalenessHistogram(), new StalenessHistogram());
     }
 
@@ -149,9 +149,9 @@ public final class FailoverShop {
      * @throws ClientException if stocking the shop, a switch or the final count fails
      */
     public static Result run(Clients clients, Options options, Consumer<String> progress) {
-        FailoverShop sites = new FailoverShop(clients, options, progress);
-        Result result = sites.run();
-        sites.names.removeAll(clients.both());
+        FailoverShop example = new FailoverShop(clients, options, progress);
+        Result result = example.run();
+        example.keyPrefix.removeAll(clients.both());
         return result;
     }
 

@@ -33,7 +33,7 @@ public final class Leaderboard {
     private final KvClient client;
     private final List<Endpoint> endpoints;
     private final Options options;
-    private final ExampleKeyPrefix names = ExampleKeyPrefix.fresh("leaderboard");
+    private final ExampleKeyPrefix keyPrefix = ExampleKeyPrefix.fresh("leaderboard");
     private final AckedRevisionLog acknowledged = new AckedRevisionLog();
     private final AtomicLongArray scores;
     private final List<StalenessHistogram> boards;
@@ -120,8 +120,8 @@ public final class Leaderboard {
                 .add("player", Math.min(16, options.players()), this::score)
                 .add("board", endpoints.size(), this::show)
                 .run(options.time());
-        List<Place> finalTop = top(client.keys().read(names.all(), top(Consistency.linearizable())));
-        names.removeAll(client);
+        List<Place> finalTop = top(client.keys().read(keyPrefix.all(), top(Consistency.linearizable())));
+        keyPrefix.removeAll(client);
         return new Result(
                 IntStream.range(0, endpoints.size())
                         .mapToObj(at -> Optional.ofNullable(last.get(at)))
@@ -146,7 +146,7 @@ public final class Leaderboard {
             long score = scores.get(player) + ThreadLocalRandom.current().nextLong(1, 100);
             try {
                 // Values are sorted by their bytes. Leading zeros make that the numeric order.
-                Acked acked = client.keys().put(names.prefix() + name(player), String.format("%012d", score));
+                Acked acked = client.keys().put(keyPrefix.prefix() + name(player), String.format("%012d", score));
                 scores.set(player, score);
                 acknowledged.add(acked.revision().orElseThrow());
                 written.increment();
@@ -157,7 +157,7 @@ public final class Leaderboard {
     }
 
     private void show(int at, BooleanSupplier open) {
-        RangeRequest request = top(Consistency.stale()).toRequest(names.all());
+        RangeRequest request = top(Consistency.stale()).toRequest(keyPrefix.all());
         long newest = 0;
         while (open.getAsBoolean()) {
             long sent = acknowledged.now();
@@ -191,7 +191,7 @@ public final class Leaderboard {
     private List<Place> top(Found board) {
         return board.keyValues().stream()
                 .map(line -> new Place(
-                        line.key().substring(names.prefix().length()), ExampleKeyPrefix.number(line.valueBytes())))
+                        line.key().substring(keyPrefix.prefix().length()), ExampleKeyPrefix.number(line.valueBytes())))
                 .toList();
     }
 

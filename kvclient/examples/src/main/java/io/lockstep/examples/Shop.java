@@ -34,7 +34,7 @@ public final class Shop {
     private final KvClient client;
     private final List<Endpoint> endpoints;
     private final Options options;
-    private final ExampleKeyPrefix names = ExampleKeyPrefix.fresh("shop");
+    private final ExampleKeyPrefix keyPrefix = ExampleKeyPrefix.fresh("shop");
     private final List<StalenessHistogram> regions;
     private final AtomicLong lastOrder = new AtomicLong();
     private final LongAdder conflicts = new LongAdder();
@@ -135,7 +135,7 @@ public final class Shop {
         new SimulatedUsers().add("buyer", options.buyers(), this::buyAll).run(options.time());
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         List<Item> items = count();
-        names.removeAll(client);
+        keyPrefix.removeAll(client);
         List<Region> summaries = IntStream.range(0, regions.size())
                 .mapToObj(at ->
                         new Region(endpoints.get(at).toString(), regions.get(at).summary()))
@@ -148,15 +148,15 @@ public final class Shop {
     }
 
     private ByteString stock(int item) {
-        return names.key("stock/" + item);
+        return keyPrefix.key("stock/" + item);
     }
 
     private ByteString orders(int item) {
-        return names.key("orders/" + item + "/");
+        return keyPrefix.key("orders/" + item + "/");
     }
 
     private ByteString nextOrder(int item) {
-        return names.key("orders/" + item + "/" + lastOrder.incrementAndGet());
+        return keyPrefix.key("orders/" + item + "/" + lastOrder.incrementAndGet());
     }
 
     private void buyAll(int buyer, BooleanSupplier open) {

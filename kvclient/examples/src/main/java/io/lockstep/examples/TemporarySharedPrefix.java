@@ -18,7 +18,7 @@ final class TemporarySharedPrefix implements AutoCloseable {
 
     private final KvClient a;
     private final KvClient b;
-    private final ExampleKeyPrefix names;
+    private final ExampleKeyPrefix keyPrefix;
 
     /** Without this hook, Ctrl-C would leave a shared prefix with a cut link behind. */
     private final Thread removeAtExit = new Thread(this::remove);
@@ -36,13 +36,13 @@ final class TemporarySharedPrefix implements AutoCloseable {
     TemporarySharedPrefix(KvClient a, KvClient b, String example) {
         this.a = a;
         this.b = b;
-        this.names = ExampleKeyPrefix.fresh(example);
+        this.keyPrefix = ExampleKeyPrefix.fresh(example);
         ShareOptions options = ShareOptions.DEFAULT
                 .withRule(SharedPrefix.Rule.KEEP)
                 .withName("a")
                 .withTheirName("b");
         try {
-            BlockingCalls.of(a.shares().share(names.prefix(), b, options));
+            BlockingCalls.of(a.shares().share(keyPrefix.prefix(), b, options));
         } catch (UnknownOutcome unfinished) {
             try {
                 remove();
@@ -55,19 +55,19 @@ final class TemporarySharedPrefix implements AutoCloseable {
     }
 
     Keyspace a() {
-        return a.keys().withPrefix(names.prefix());
+        return a.keys().withPrefix(keyPrefix.prefix());
     }
 
     Keyspace b() {
-        return b.keys().withPrefix(names.prefix());
+        return b.keys().withPrefix(keyPrefix.prefix());
     }
 
     void cut() {
-        List.of(a, b).forEach(site -> BlockingCalls.of(site.shares().cut(names.prefix())));
+        List.of(a, b).forEach(site -> BlockingCalls.of(site.shares().cut(keyPrefix.prefix())));
     }
 
     void heal() {
-        List.of(a, b).forEach(site -> BlockingCalls.of(site.shares().heal(names.prefix())));
+        List.of(a, b).forEach(site -> BlockingCalls.of(site.shares().heal(keyPrefix.prefix())));
     }
 
     /** Waits until each site has all changes of the other. */
@@ -91,12 +91,12 @@ final class TemporarySharedPrefix implements AutoCloseable {
     }
 
     private SharedPrefix status(KvClient site) {
-        return find(site).orElseThrow(() -> new NotConverged("somebody has unshared " + names.prefix()));
+        return find(site).orElseThrow(() -> new NotConverged("somebody has unshared " + keyPrefix.prefix()));
     }
 
     private Optional<SharedPrefix> find(KvClient site) {
         return BlockingCalls.of(site.shares().status()).stream()
-                .filter(shared -> shared.prefix().equals(names.all()))
+                .filter(shared -> shared.prefix().equals(keyPrefix.all()))
                 .findFirst();
     }
 
@@ -120,9 +120,9 @@ final class TemporarySharedPrefix implements AutoCloseable {
     private void remove() {
         for (KvClient site : List.of(a, b)) {
             if (find(site).isPresent()) {
-                BlockingCalls.of(site.shares().unshare(names.prefix(), true));
+                BlockingCalls.of(site.shares().unshare(keyPrefix.prefix(), true));
             }
         }
-        List.of(a, b).forEach(names::removeAll);
+        List.of(a, b).forEach(keyPrefix::removeAll);
     }
 }

@@ -21,7 +21,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
  * Turns the failure of a call into a message for the operator. It quotes only a response's error code, because some
  * servers repeat the request's headers in the text.
  */
-record FailureMessages(S3Url url, Optional<URI> endpoint, ProxyRoutePlanner proxies, Optional<CaBundle> bundle) {
+record FailureMessages(S3Url url, Optional<URI> endpoint, ProxyRoutePlanner routePlanner, Optional<CaBundle> bundle) {
     String ofStore(String permission, RuntimeException failed) {
         String store = "the store" + endpoint.map(at -> " at " + at).orElse("");
         return failed instanceof AwsServiceException refused
@@ -57,7 +57,8 @@ record FailureMessages(S3Url url, Optional<URI> endpoint, ProxyRoutePlanner prox
 
     /** Blames the proxy for a refusal without an error code, since the store's own refusals have one. */
     private Optional<String> ofProxy(AwsServiceException refused) {
-        return proxies.last()
+        return routePlanner
+                .last()
                 .filter(unused -> code(refused).startsWith("status "))
                 .map(proxy -> "the proxy " + proxy + " answers with " + code(refused)
                         + (refused.statusCode() == 407
@@ -97,7 +98,8 @@ record FailureMessages(S3Url url, Optional<URI> endpoint, ProxyRoutePlanner prox
     private String ofLink(String server, RuntimeException failed) {
         Throwable cause = Throwables.getRootCause(failed);
         String who = server
-                + proxies.last()
+                + routePlanner
+                        .last()
                         .map(proxy -> ", behind the proxy " + proxy + ",")
                         .orElse("");
         if (cause instanceof SetupException) {

@@ -45,9 +45,9 @@ final class S3Connection implements AutoCloseable {
         this.endpoint = url.option("endpoint").map(URI::create).or(() -> settings.endpoint("s3"));
         this.style =
                 url.option("addressing_style").or(settings::addressingStyle).orElse("auto");
-        ProxyRoutePlanner proxies = new ProxyRoutePlanner(settings);
-        this.failures = new FailureMessages(url, endpoint, proxies, CaBundle.of(settings));
-        this.http = own(new StallDetectingHttpClient(settings, proxies, silence));
+        ProxyRoutePlanner routePlanner = new ProxyRoutePlanner(settings);
+        this.failures = new FailureMessages(url, endpoint, routePlanner, CaBundle.of(settings));
+        this.http = own(new StallDetectingHttpClient(settings, routePlanner, silence));
         try {
             this.credentials = new CredentialsResolver(settings, this).find();
             credentials.resolveCredentials();

@@ -94,11 +94,11 @@ final class S3Store implements Store {
 
     @Override
     public SortedMap<String, Long> list(String folder, String after, int limit) throws IOException {
-        PagedListing pages = new PagedListing(bucket, prefix + folder, after, limit);
-        while (pages.hasMore()) {
-            pages.add(call("s3:ListBucket", pages::fetch));
+        PagedListing listing = new PagedListing(bucket, prefix + folder, after, limit);
+        while (listing.hasMore()) {
+            listing.add(call("s3:ListBucket", listing::fetch));
         }
-        return pages.sizes();
+        return listing.sizes();
     }
 
     @Override

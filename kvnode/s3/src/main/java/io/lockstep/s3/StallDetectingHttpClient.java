@@ -27,7 +27,7 @@ final class StallDetectingHttpClient implements SdkHttpClient {
     private final ScheduledExecutorService watchdog =
             Executors.newSingleThreadScheduledExecutor(new DaemonThreads("s3-watchdog-"));
 
-    StallDetectingHttpClient(AwsSettings settings, ProxyRoutePlanner proxies, Duration silence) {
+    StallDetectingHttpClient(AwsSettings settings, ProxyRoutePlanner routePlanner, Duration silence) {
         Apache5HttpClient.Builder builder = Apache5HttpClient.builder()
                 .connectionTimeout(CONNECT_TIMEOUT)
                 .socketTimeout(Duration.ZERO)
@@ -36,8 +36,8 @@ final class StallDetectingHttpClient implements SdkHttpClient {
                         .useEnvironmentVariableValues(false)
                         .useSystemPropertyValues(false)
                         .build())
-                .httpRoutePlanner(proxies)
-                .credentialsProvider(proxies.passwords);
+                .httpRoutePlanner(routePlanner)
+                .credentialsProvider(routePlanner.passwords);
         CaBundle.of(settings).ifPresent(bundle -> builder.tlsTrustManagersProvider(bundle::trust));
         this.http = builder.build();
         this.silence = silence;

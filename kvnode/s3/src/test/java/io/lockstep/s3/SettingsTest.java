@@ -72,11 +72,11 @@ final class SettingsTest {
             HTTPS_PROXY=p:1 NO_PROXY=ample.test,example.test:1,,   | http://p:1
             """)
     void proxy_isChosenAsByTheAwsCommand(String variables, String expected) throws Exception {
-        ProxyRoutePlanner proxies = new ProxyRoutePlanner(settings(variables, ""));
+        ProxyRoutePlanner routePlanner = new ProxyRoutePlanner(settings(variables, ""));
 
-        proxies.determineProxy(new HttpHost("https", "s3.example.test", 9000), HttpClientContext.create());
+        routePlanner.determineProxy(new HttpHost("https", "s3.example.test", 9000), HttpClientContext.create());
 
-        assertThat(proxies.last().orElse(null)).isEqualTo(expected);
+        assertThat(routePlanner.last().orElse(null)).isEqualTo(expected);
     }
 
     @Test

@@ -52,7 +52,7 @@ public final class NodeFlags {
         HostPort listenPeer = ports.peerUrl();
         Path directory = flags.given(Settings.DATA_DIR)
                 .orElseGet(() -> inPlaceOfEtcd ? directoryOfEtcd(name) : Settings.standardDataDirectory(name));
-        InitialMembers first = firstMembers(name, directory, advertisePeer(name, listenPeer));
+        InitialMembers initial = firstMembers(name, directory, advertisePeer(name, listenPeer));
         List<HostPort> listenClients = flags.value(Settings.LISTEN_CLIENT_URLS);
         return new NodeConfig(
                 name,
@@ -60,8 +60,8 @@ public final class NodeFlags {
                 listenClients,
                 flags.given(Settings.ADVERTISE_CLIENT_URLS).orElse(listenClients),
                 listenPeer,
-                first.own(),
-                first.members(),
+                initial.own(),
+                initial.members(),
                 flags.value(Settings.INITIAL_CLUSTER_STATE).equals("new"),
                 flags.value(Settings.INITIAL_CLUSTER_TOKEN),
                 Duration.ofMillis(flags.value(Settings.HEARTBEAT_INTERVAL)),

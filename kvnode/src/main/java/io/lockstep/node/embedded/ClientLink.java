@@ -10,9 +10,9 @@ import java.util.List;
 public final class ClientLink {
     private final List<PausableTcpProxy> relays = new ArrayList<>();
 
-    ClientLink(List<RestartableNode> slots) {
+    ClientLink(List<RestartableNode> members) {
         try {
-            slots.forEach(slot -> relays.add(PausableTcpProxy.to(slot.clientUrl())));
+            members.forEach(member -> relays.add(PausableTcpProxy.to(member.clientUrl())));
         } catch (RuntimeException e) {
             close();
             throw e;

@@ -52,8 +52,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private final Path directory;
     private final boolean temporary;
-    private final StoredClusterPorts plan;
-    private final List<RestartableNode> slots;
+    private final StoredClusterPorts storedPorts;
+    private final List<RestartableNode> members;
     private final ReadinessWaiter readiness;
     private final LinkChangeWaiter linkChanges;
     private final Duration startupTime;
@@ -67,14 +67,18 @@ public final class EmbeddedCluster implements AutoCloseable {
     private boolean closed;
 
     EmbeddedCluster(
-            Path directory, boolean temporary, StoredClusterPorts plan, List<RestartableNode> slots, long begunNanos) {
-        this.plan = plan;
+            Path directory,
+            boolean temporary,
+            StoredClusterPorts storedPorts,
+            List<RestartableNode> members,
+            long begunNanos) {
+        this.storedPorts = storedPorts;
         this.directory = directory;
         this.temporary = temporary;
-        this.slots = List.copyOf(slots);
-        this.readiness = new ReadinessWaiter(this.slots, this::faults);
-        this.linkChanges = new LinkChangeWaiter(this.slots, this::faults);
-        this.faults = LinkFaults.none(slots.size());
+        this.members = List.copyOf(members);
+        this.readiness = new ReadinessWaiter(this.members, this::faults);
+        this.linkChanges = new LinkChangeWaiter(this.members, this::faults);
+        this.faults = LinkFaults.none(members.size());
         try {
             awaitReady(READY_TIMEOUT);
         } catch (RuntimeException e) {
@@ -101,7 +105,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** Returns the number of nodes, including stopped nodes. */
     public int size() {
-        return slots.size();
+        return members.size();
     }
 
     /**
@@ -120,12 +124,12 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** Returns the client URLs of all nodes, including stopped nodes, like {@code http://127.0.0.1:23456}. */
     public List<String> endpoints() {
-        return slots.stream().map(RestartableNode::clientUrl).toList();
+        return members.stream().map(RestartableNode::clientUrl).toList();
     }
 
     /** Returns the client URL of this node. It stays the same across restarts. */
     public String endpoint(int node) {
-        return slot(node).clientUrl();
+        return member(node).clientUrl();
     }
 
     /**
@@ -139,7 +143,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             throw new IllegalStateException("the cluster is closed, so it has no link \"" + name + "\"");
         }
         LogFilterInstaller.install();
-        return links.computeIfAbsent(name, unused -> new ClientLink(slots));
+        return links.computeIfAbsent(name, unused -> new ClientLink(members));
     }
 
     /**
@@ -147,12 +151,12 @@ public final class EmbeddedCluster implements AutoCloseable {
      * stopped, calls fail with {@code UNAVAILABLE}.
      */
     public Channel channel(int node) {
-        return slot(node).channel();
+        return member(node).channel();
     }
 
     /** Returns the running node with this number, or its last instance if it is stopped. */
     public KvNode node(int node) {
-        return slot(node).node();
+        return member(node).node();
     }
 
     /** Returns the time from the call of {@code start} until every node answered. */
@@ -201,30 +205,30 @@ public final class EmbeddedCluster implements AutoCloseable {
      * after {@code kill -9}, its connections are shut down explicitly, and no file is left half written.
      */
     public synchronized void kill(int node) {
-        slot(node).crash();
+        member(node).crash();
     }
 
     /** Stops the node gracefully: it hands over leadership, answers open calls and flushes its state. */
     public synchronized void stop(int node) {
-        slot(node).close();
+        member(node).close();
     }
 
     /** Starts the node again, with the same data and ports. If it is running, it is stopped gracefully first. */
     public synchronized void restart(int node) {
-        slot(node).close();
-        slot(node).start();
+        member(node).close();
+        member(node).start();
     }
 
     /**
      * Freezes the node until {@link #resume}: it sends, answers and applies nothing. Messages that are sent to it wait.
      */
     public synchronized void pause(int node) {
-        slot(node).pause();
+        member(node).pause();
     }
 
     /** Lets a paused node continue. */
     public synchronized void resume(int node) {
-        slot(node).resume();
+        member(node).resume();
     }
 
     /**
@@ -260,7 +264,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private Set<Integer> named(int... nodes) {
-        return IntStream.of(nodes).mapToObj(node -> slot(node).number()).collect(Collectors.toSet());
+        return IntStream.of(nodes).mapToObj(node -> member(node).number()).collect(Collectors.toSet());
     }
 
     /**
@@ -272,7 +276,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     public final synchronized void partition(Set<Integer>... sets) {
         List<Set<Integer>> sides = new ArrayList<>();
         for (Set<Integer> set : sets) {
-            set.forEach(this::slot);
+            set.forEach(this::member);
             sides.add(set);
         }
         apply(LinkFaults.partition(size(), sides));
@@ -327,10 +331,10 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private synchronized void undoFaults() {
         reconnect();
-        for (RestartableNode slot : slots) {
-            slot.resume();
-            if (!slot.isRunning()) {
-                slot.start();
+        for (RestartableNode member : members) {
+            member.resume();
+            if (!member.isRunning()) {
+                member.start();
             }
         }
     }
@@ -342,8 +346,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** A stopped node gets its faults too, and passes them on when it restarts. */
     private void apply(LinkFaults next) {
         faults = next;
-        for (RestartableNode slot : slots) {
-            int node = slot.number();
+        for (RestartableNode member : members) {
+            int node = member.number();
             NodeFaults own = node(node).faults();
             own.cutOff(next.cutFrom(node).stream().map(this::memberId).collect(Collectors.toSet()));
             own.delay(next.slowTo(node).stream()
@@ -360,18 +364,18 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private synchronized List<Integer> inMajority() {
-        return faults.majority(node -> slot(node).isUp());
+        return faults.majority(node -> member(node).isUp());
     }
 
-    private RestartableNode slot(int node) {
+    private RestartableNode member(int node) {
         // Reinstall the log filters here, because every fault passes through this method. The test may have reset its
         // logging since the cluster started.
         LogFilterInstaller.install();
-        if (node < 0 || node >= slots.size()) {
+        if (node < 0 || node >= members.size()) {
             throw new IllegalArgumentException(
-                    "there is no node " + node + ": the nodes are numbered from 0 to " + (slots.size() - 1));
+                    "there is no node " + node + ": the nodes are numbered from 0 to " + (members.size() - 1));
         }
-        return slots.get(node);
+        return members.get(node);
     }
 
     /** Stops every node, and deletes the cluster's directory if it is a temporary one. */
@@ -380,8 +384,8 @@ public final class EmbeddedCluster implements AutoCloseable {
         closed = true;
         LogFilterInstaller.install();
         links.values().forEach(ClientLink::close);
-        RestartableNode.all(slots, temporary ? RestartableNode::crash : RestartableNode::leave);
-        plan.ports().forEach(TestPortAllocator::release);
+        RestartableNode.all(members, temporary ? RestartableNode::crash : RestartableNode::leave);
+        storedPorts.ports().forEach(TestPortAllocator::release);
         if (temporary) {
             delete(directory);
         }

@@ -107,16 +107,16 @@ public final class EmbeddedClusterBuilder {
 
     private EmbeddedCluster startIn(Path place, boolean temporary) {
         long begunNanos = System.nanoTime();
-        StoredClusterPorts plan = StoredClusterPorts.in(place, nodes);
-        List<RestartableNode> slots = slots(place, plan);
+        StoredClusterPorts storedPorts = StoredClusterPorts.in(place, nodes);
+        List<RestartableNode> members = members(place, storedPorts);
         try {
-            RestartableNode.all(slots, RestartableNode::start);
-            return new EmbeddedCluster(place, temporary, plan, slots, begunNanos);
+            RestartableNode.all(members, RestartableNode::start);
+            return new EmbeddedCluster(place, temporary, storedPorts, members, begunNanos);
         } catch (ClusterStartException e) {
             throw e;
         } catch (RuntimeException e) {
-            RestartableNode.all(slots, RestartableNode::crash);
-            plan.ports().forEach(TestPortAllocator::release);
+            RestartableNode.all(members, RestartableNode::crash);
+            storedPorts.ports().forEach(TestPortAllocator::release);
             throw new ClusterStartException("the cluster can't start: " + e.getMessage(), e);
         }
     }
@@ -126,15 +126,15 @@ public final class EmbeddedClusterBuilder {
         return message.contains("Address already in use") || message.contains("already used in this process");
     }
 
-    private List<RestartableNode> slots(Path place, StoredClusterPorts plan) {
-        List<RestartableNode> slots = new ArrayList<>();
+    private List<RestartableNode> members(Path place, StoredClusterPorts storedPorts) {
+        List<RestartableNode> members = new ArrayList<>();
         for (int node = 0; node < nodes; node++) {
             String name = StoredClusterPorts.name(node);
-            slots.add(new RestartableNode(
+            members.add(new RestartableNode(
                     node,
                     NodeConfig.embedded(place.resolve(name))
-                            .memberOf(name, plan.peerUrls(), plan.token())
-                            .clientUrls(plan.clientUrl(node))
+                            .memberOf(name, storedPorts.peerUrls(), storedPorts.token())
+                            .clientUrls(storedPorts.clientUrl(node))
                             .timing(heartbeatInterval, electionTimeout)
                             .limits(limits)
                             .upkeep(upkeep)
@@ -142,7 +142,7 @@ public final class EmbeddedClusterBuilder {
                             .site(site)
                             .build()));
         }
-        return slots;
+        return members;
     }
 
     private static Path newDirectory() {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * It only reads, and never throws: a wait ends with its timeout, or with an interrupt, whose flag stays set. The caller
  * does not hold the cluster's lock, so other threads may add faults meanwhile.
  */
-record LinkChangeWaiter(List<RestartableNode> slots, Supplier<LinkFaults> faults) {
+record LinkChangeWaiter(List<RestartableNode> members, Supplier<LinkFaults> faults) {
     private static final Logger LOG = LoggerFactory.getLogger(LinkChangeWaiter.class);
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
@@ -35,7 +35,7 @@ record LinkChangeWaiter(List<RestartableNode> slots, Supplier<LinkFaults> faults
 
     /** Returns once the majority serves and has caught up, and the others know that they have no leader. */
     void awaitChange() {
-        List<Integer> late = await(slot -> knowsIfCutOff(slot) && servesIfItCan(slot), CHANGE_TIMEOUT);
+        List<Integer> late = await(member -> knowsIfCutOff(member) && servesIfItCan(member), CHANGE_TIMEOUT);
         if (!late.isEmpty() && !Thread.currentThread().isInterrupted()) {
             LOG.warn(
                     "the links have changed, but {} did not react within {} s",
@@ -47,31 +47,33 @@ record LinkChangeWaiter(List<RestartableNode> slots, Supplier<LinkFaults> faults
     /** Returns the nodes that have not met the condition in time. */
     private List<Integer> await(Predicate<RestartableNode> condition, Duration timeout) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        Deque<RestartableNode> missing = new ArrayDeque<>(slots);
+        Deque<RestartableNode> missing = new ArrayDeque<>(members);
         while (!missing.isEmpty()
                 && System.nanoTime() - deadlineNanos < 0
                 && !Thread.currentThread().isInterrupted()) {
-            RestartableNode slot = missing.remove();
-            if (slot.canAnswer() && !condition.test(slot)) {
-                missing.add(slot);
+            RestartableNode member = missing.remove();
+            if (member.canAnswer() && !condition.test(member)) {
+                missing.add(member);
                 LockSupport.parkNanos(POLL_NANOS);
             }
         }
         return missing.stream().map(RestartableNode::number).sorted().toList();
     }
 
-    private boolean knowsIfCutOff(RestartableNode slot) {
+    private boolean knowsIfCutOff(RestartableNode member) {
         LinkFaults now = faults.get();
-        return now.cuts().isEmpty() || isInMajority(slot, now) || slot.node().leaderId() == 0;
+        return now.cuts().isEmpty()
+                || isInMajority(member, now)
+                || member.node().leaderId() == 0;
     }
 
     /** Reads the auth status, which is linearizable, needs no user, and works at a standby without its source. */
-    private boolean servesIfItCan(RestartableNode slot) {
-        if (!isInMajority(slot, faults.get().cuttingDelaysAbove(slot.reliableDelay()))) {
+    private boolean servesIfItCan(RestartableNode member) {
+        if (!isInMajority(member, faults.get().cuttingDelaysAbove(member.reliableDelay()))) {
             return true;
         }
         try {
-            var unused = AuthGrpc.newBlockingStub(slot.channel())
+            var unused = AuthGrpc.newBlockingStub(member.channel())
                     .withDeadlineAfter(ATTEMPT_SECONDS, TimeUnit.SECONDS)
                     .authStatus(AuthStatusRequest.getDefaultInstance());
             return true;
@@ -80,7 +82,7 @@ record LinkChangeWaiter(List<RestartableNode> slots, Supplier<LinkFaults> faults
         }
     }
 
-    private boolean isInMajority(RestartableNode slot, LinkFaults links) {
-        return links.majority(node -> slots.get(node).canAnswer()).contains(slot.number());
+    private boolean isInMajority(RestartableNode member, LinkFaults links) {
+        return links.majority(node -> members.get(node).canAnswer()).contains(member.number());
     }
 }

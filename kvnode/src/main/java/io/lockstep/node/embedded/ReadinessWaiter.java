@@ -27,11 +27,11 @@ final class ReadinessWaiter {
     /** A key that never exists. Deleting it takes the whole write path and changes nothing, not even the revision. */
     private static final ByteString NO_KEY = ByteString.copyFromUtf8("\0lockstep/ready");
 
-    private final List<RestartableNode> slots;
+    private final List<RestartableNode> members;
     private final Supplier<LinkFaults> faults;
 
-    ReadinessWaiter(List<RestartableNode> slots, Supplier<LinkFaults> faults) {
-        this.slots = slots;
+    ReadinessWaiter(List<RestartableNode> members, Supplier<LinkFaults> faults) {
+        this.members = members;
         this.faults = faults;
     }
 
@@ -62,7 +62,7 @@ final class ReadinessWaiter {
         for (int node : nodes) {
             long leader = node(node).leaderId();
             text.append(" ")
-                    .append(slots.get(node).name())
+                    .append(members.get(node).name())
                     .append(leader == 0 ? " knows none;" : " follows " + Long.toHexString(leader) + ";");
         }
         return text.append(" ").append(advice()).toString();
@@ -74,7 +74,7 @@ final class ReadinessWaiter {
                     .deleteRange(DeleteRangeRequest.newBuilder().setKey(NO_KEY).build());
         } catch (StatusRuntimeException e) {
             if (!isReadyAnyway(e)) {
-                return slots.get(nodes.get(0)).name() + " refuses a write: " + e.getStatus();
+                return members.get(nodes.get(0)).name() + " refuses a write: " + e.getStatus();
             }
         }
         for (int node : nodes) {
@@ -83,7 +83,7 @@ final class ReadinessWaiter {
                         .range(RangeRequest.newBuilder().setKey(NO_KEY).build());
             } catch (StatusRuntimeException e) {
                 if (!isReadyAnyway(e)) {
-                    return slots.get(node).name() + " refuses a read: " + e.getStatus();
+                    return members.get(node).name() + " refuses a read: " + e.getStatus();
                 }
             }
         }
@@ -108,7 +108,7 @@ final class ReadinessWaiter {
 
     private KVGrpc.KVBlockingStub stub(int node, long deadlineNanos) {
         long left = Math.max(1, Math.min(MAX_CALL_NANOS, deadlineNanos - System.nanoTime()));
-        return KVGrpc.newBlockingStub(slots.get(node).channel()).withDeadlineAfter(left, TimeUnit.NANOSECONDS);
+        return KVGrpc.newBlockingStub(members.get(node).channel()).withDeadlineAfter(left, TimeUnit.NANOSECONDS);
     }
 
     OptionalInt leader(List<Integer> nodes) {
@@ -135,8 +135,8 @@ final class ReadinessWaiter {
     /** Names the test's own faults, which are the likeliest cause and leave nothing in the log. */
     private String advice() {
         LinkFaults links = faults.get();
-        String injected = slots.stream()
-                .flatMap(slot -> slot.describeFault(links).stream())
+        String injected = members.stream()
+                .flatMap(member -> member.describeFault(links).stream())
                 .collect(Collectors.joining("; "));
         return injected.isEmpty()
                 ? "see the log"
@@ -144,6 +144,6 @@ final class ReadinessWaiter {
     }
 
     private KvNode node(int number) {
-        return slots.get(number).node();
+        return members.get(number).node();
     }
 }

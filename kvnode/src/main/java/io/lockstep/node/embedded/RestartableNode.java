@@ -129,12 +129,12 @@ final class RestartableNode {
     }
 
     /** Runs the action on all nodes in parallel, and waits for all of them. If any has failed, throws one failure. */
-    static void all(List<RestartableNode> slots, Consumer<RestartableNode> what) {
+    static void all(List<RestartableNode> members, Consumer<RestartableNode> what) {
         List<CompletableFuture<Void>> each = new ArrayList<>();
-        for (RestartableNode slot : slots) {
+        for (RestartableNode member : members) {
             each.add(CompletableFuture.runAsync(
-                    () -> what.accept(slot),
-                    task -> DaemonThreads.newThread(task, "embedded-node-" + slot.number())
+                    () -> what.accept(member),
+                    task -> DaemonThreads.newThread(task, "embedded-node-" + member.number())
                             .start()));
         }
         RuntimeException failure = null;

@@ -30,9 +30,9 @@ record StoredClusterPorts(String token, List<Integer> peerPorts, List<Integer> c
             if (Files.exists(file)) {
                 return read(file, nodes);
             }
-            StoredClusterPorts plan = make(nodes);
-            plan.save(file);
-            return plan;
+            StoredClusterPorts storedPorts = make(nodes);
+            storedPorts.save(file);
+            return storedPorts;
         } catch (IOException e) {
             throw new UncheckedIOException("the cluster's directory " + directory + " can't be used: " + e, e);
         }
@@ -56,13 +56,14 @@ record StoredClusterPorts(String token, List<Integer> peerPorts, List<Integer> c
         try (InputStream in = Files.newInputStream(file)) {
             stored.load(in);
         }
-        StoredClusterPorts plan = new StoredClusterPorts(
+        StoredClusterPorts storedPorts = new StoredClusterPorts(
                 stored.getProperty("token"), ports(stored, "peer-ports"), ports(stored, "client-ports"));
-        if (plan.peerPorts().size() != nodes) {
-            throw new IOException("it holds a cluster of " + plan.peerPorts().size() + " nodes, not " + nodes);
+        if (storedPorts.peerPorts().size() != nodes) {
+            throw new IOException(
+                    "it holds a cluster of " + storedPorts.peerPorts().size() + " nodes, not " + nodes);
         }
-        plan.ports().forEach(TestPortAllocator::claim);
-        return plan;
+        storedPorts.ports().forEach(TestPortAllocator::claim);
+        return storedPorts;
     }
 
     private static List<Integer> ports(Properties stored, String name) {

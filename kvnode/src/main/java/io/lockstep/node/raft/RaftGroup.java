@@ -63,7 +63,7 @@ public final class RaftGroup implements AutoCloseable {
      *
      * @param clientLoops the event loops that serve clients; they stay open until the group is closed
      */
-    public static RaftGroup start(RaftConfig config, EventLoops clientLoops, RaftCallbacks owner)
+    public static RaftGroup start(RaftConfig config, EventLoops clientLoops, RaftCallbacks callbacks)
             throws RaftStartException {
         if (config.cluster().members().removed().contains(config.me().memberId())) {
             throw RaftStartException.permanent(config.withRescueAdvice(config.removalMessage()));
@@ -75,7 +75,7 @@ public final class RaftGroup implements AutoCloseable {
                 config.groupId(), config.me().address().hostPort(), config.title());
         RaftGroup group = null;
         try {
-            group = new RaftGroup(config, clientLoops, owner);
+            group = new RaftGroup(config, clientLoops, callbacks);
             group.start();
             return group;
         } catch (RaftStartException | RuntimeException e) {
@@ -88,19 +88,19 @@ public final class RaftGroup implements AutoCloseable {
         }
     }
 
-    private RaftGroup(RaftConfig config, EventLoops clientLoops, RaftCallbacks owner) throws RaftStartException {
+    private RaftGroup(RaftConfig config, EventLoops clientLoops, RaftCallbacks callbacks) throws RaftStartException {
         this.config = config;
-        this.state = owner.state();
-        this.view = new LeaderAndMembersView(config, owner.listener());
-        this.life = new GroupLifecycle(config.title(), owner.fatal());
+        this.state = callbacks.state();
+        this.view = new LeaderAndMembersView(config, callbacks.listener());
+        this.life = new GroupLifecycle(config.title(), callbacks.fatal());
         this.bootstrap = openBootstrap(config);
         this.background = newBackground(config);
-        this.context = new GroupContext(config, state, owner.metrics(), life, view, background);
+        this.context = new GroupContext(config, state, callbacks.metrics(), life, view, background);
         this.rollbackDetector = new DiskRollbackDetector(context, !bootstrap.isDone() && !config.joined());
         this.splitBrainGuard = new SplitBrainGuard(context);
         PeerTransport.Checks checks =
                 new PeerTransport.Checks(new UnknownMemberPolicy(context)::mayBelong, rollbackDetector);
-        this.transport = PeerTransport.start(config, checks, clientLoops, owner.metrics());
+        this.transport = PeerTransport.start(config, checks, clientLoops, callbacks.metrics());
         transport.calls().handle(DiskRollbackDetector.KIND, rollbackDetector::onReport);
         this.membership = new RaftMembershipAdmin(context, transport);
         this.snapshots = new SnapshotCoordinator(context, transport);

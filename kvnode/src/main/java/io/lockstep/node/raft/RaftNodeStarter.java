@@ -51,7 +51,7 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
         PeerId self = PeerIds.of(config.me().address());
         SlowDiskElectionNode jraft = new SlowDiskElectionNode(config, self);
         GuardedStorageFactory storages =
-                new GuardedStorageFactory(log, context.state().appliedIndex(), this::fail, snapshots.checks(), jraft);
+                new GuardedStorageFactory(log, context.state().appliedIndex(), this::fail, snapshots.verifier(), jraft);
         RaftNodeOptions options = JRaftOptions.node(config, transport, raftOptions, storages);
         options.setFsm(new JRaftStateMachineAdapter(context, log, notifier, snapshots));
 

@@ -45,7 +45,7 @@ public final class SnapshotCoordinator {
         return trigger;
     }
 
-    SnapshotVerifier checks() {
+    SnapshotVerifier verifier() {
         return new SnapshotVerifier(context, this::save);
     }
 

@@ -133,9 +133,9 @@ public final class LargeResponseSpooler implements AutoCloseable {
     public SpilledResponse write(RpcCall call, Function<ResponseSpillFile, SpilledResponse> write) {
         ResponseSpillFile file = open(new Growth(call));
         try {
-            SpilledResponse answer = write.apply(file);
-            answer.sizeBytes();
-            return answer;
+            SpilledResponse response = write.apply(file);
+            response.sizeBytes();
+            return response;
         } catch (RuntimeException | Error e) {
             file.close();
             throw e;

@@ -309,8 +309,8 @@ public final class RpcCall {
         return takesPieces;
     }
 
-    public void setChunkedResponse(SpilledResponse answer) {
-        spilledResponse = answer;
+    public void setChunkedResponse(SpilledResponse response) {
+        spilledResponse = response;
     }
 
     /** Returns the answer on disk that is sent if the handler's result is null. The transport must close it. */

@@ -49,12 +49,13 @@ public final class RpcMetrics {
                 .classicUpperBounds(0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10)
                 .withoutExemplars()
                 .register(registry);
-        CallbackMetrics live = new CallbackMetrics(registry);
-        live.counter(
+        CallbackMetrics callbacks = new CallbackMetrics(registry);
+        callbacks.counter(
                 "etcd_network_client_grpc_received_bytes_total",
                 "Bytes of the requests of clients.",
                 receivedBytes::sum);
-        live.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes of the answers to clients.", sentBytes::sum);
+        callbacks.counter(
+                "etcd_network_client_grpc_sent_bytes_total", "Bytes of the answers to clients.", sentBytes::sum);
     }
 
     public ForMethod of(MethodDescriptor<?, ?> method) {

@@ -96,10 +96,10 @@ final class ArchiveModelTest {
         }
     }
 
-    private Write restore(RestoreTarget moment, String run) throws IOException {
+    private Write restore(RestoreTarget target, String run) throws IOException {
         return life.store
-                .follow(planner.plan(moment, run == null ? "" : run, note -> {}))
-                .orElseThrow(() -> planner.lacksBaseFor(moment));
+                .follow(planner.plan(target, run == null ? "" : run, note -> {}))
+                .orElseThrow(() -> planner.lacksBaseFor(target));
     }
 
     private void askLatest() throws IOException {

@@ -186,8 +186,8 @@ final class ArchiveTest {
         }
     }
 
-    private List<String> keysAt(ArchiveReader archive, RestoreTarget moment, String run) throws IOException {
-        try (ReplayedState replay = archive.restore(moment, run, temp, ReadProgressListener.NONE)) {
+    private List<String> keysAt(ArchiveReader archive, RestoreTarget target, String run) throws IOException {
+        try (ReplayedState replay = archive.restore(target, run, temp, ReadProgressListener.NONE)) {
             return keysOf(replay);
         }
     }
@@ -376,7 +376,8 @@ final class ArchiveTest {
             AuditTrail.read(
                     archive,
                     archive.planner().excerpts(RestoreTarget.time(0), RestoreTarget.LATEST, note -> {}),
-                    request -> lines.add(request.action() + " " + request.key().toStringUtf8() + request.subject()),
+                    auditRecord -> lines.add(
+                            auditRecord.action() + " " + auditRecord.key().toStringUtf8() + auditRecord.subject()),
                     ReadProgressListener.NONE);
         }
         return lines;

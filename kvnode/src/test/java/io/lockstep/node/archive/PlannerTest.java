@@ -50,8 +50,8 @@ final class PlannerTest {
         return RestoreTarget.time(hour * HOUR);
     }
 
-    private long restore(RestorePlanner planner, RestoreTarget moment) throws IOException {
-        return store.follow(planner.plan(moment, "", notes::add)).orElseThrow().revision();
+    private long restore(RestorePlanner planner, RestoreTarget target) throws IOException {
+        return store.follow(planner.plan(target, "", notes::add)).orElseThrow().revision();
     }
 
     @Test

@@ -39,9 +39,9 @@ final class JoiningNodes implements AutoCloseable {
 
     JoiningNodes(EmbeddedCluster cluster) {
         this.cluster = cluster;
-        StoredClusterPorts plan = StoredClusterPorts.in(cluster.directory(), cluster.size());
-        this.peerUrls = new LinkedHashMap<>(plan.peerUrls());
-        this.token = plan.token();
+        StoredClusterPorts storedPorts = StoredClusterPorts.in(cluster.directory(), cluster.size());
+        this.peerUrls = new LinkedHashMap<>(storedPorts.peerUrls());
+        this.token = storedPorts.token();
         // As many more ports as there are nodes, chosen like theirs.
         this.freePorts =
                 new ArrayList<>(StoredClusterPorts.in(cluster.directory().resolve("newcomers"), cluster.size())

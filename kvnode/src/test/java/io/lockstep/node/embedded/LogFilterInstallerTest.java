@@ -117,22 +117,22 @@ class LogFilterInstallerTest {
     @Test
     void founder_closedWhileItWritesItsFirstVote_reportsNoBrokenDisk(@TempDir Path directory) {
         LogFilterInstaller.install();
-        StoredClusterPorts plan = StoredClusterPorts.in(directory, 3);
-        List<RestartableNode> slots = IntStream.range(0, 3)
-                .mapToObj(node -> founder(node, directory, plan))
+        StoredClusterPorts storedPorts = StoredClusterPorts.in(directory, 3);
+        List<RestartableNode> members = IntStream.range(0, 3)
+                .mapToObj(node -> founder(node, directory, storedPorts))
                 .toList();
         AtomicBoolean voting = new AtomicBoolean();
         long deadlineNanos = System.nanoTime() + Duration.ofSeconds(30).toNanos();
 
-        RestartableNode.all(slots, slot -> {
-            slot.start();
-            Path vote = directory.resolve(StoredClusterPorts.name(slot.number()) + "/raft/vote/raft_meta.tmp");
-            while (!voting.get() && !Files.exists(vote) && slot.node().term() == 0) {
+        RestartableNode.all(members, member -> {
+            member.start();
+            Path vote = directory.resolve(StoredClusterPorts.name(member.number()) + "/raft/vote/raft_meta.tmp");
+            while (!voting.get() && !Files.exists(vote) && member.node().term() == 0) {
                 voting.compareAndSet(false, System.nanoTime() - deadlineNanos > 0);
                 Thread.yield();
             }
             voting.set(true);
-            slot.crash();
+            member.crash();
         });
 
         assertThat(lines)
@@ -140,12 +140,12 @@ class LogFilterInstallerTest {
                 .noneMatch(line -> line.getFormattedMessage().matches("(?s).*(raft meta|failed to persist).*"));
     }
 
-    private static RestartableNode founder(int node, Path directory, StoredClusterPorts plan) {
+    private static RestartableNode founder(int node, Path directory, StoredClusterPorts storedPorts) {
         String name = StoredClusterPorts.name(node);
         return new RestartableNode(
                 node,
                 NodeConfig.embedded(directory.resolve(name))
-                        .memberOf(name, plan.peerUrls(), plan.token())
+                        .memberOf(name, storedPorts.peerUrls(), storedPorts.token())
                         .build());
     }
 

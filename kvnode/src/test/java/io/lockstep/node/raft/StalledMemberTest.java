@@ -39,7 +39,7 @@ class StalledMemberTest {
         cluster = new TestCluster(directory, 3, 0x57a11);
         for (Member member : cluster.nodes) {
             member.state = new FileState(member.directory.resolve("state"));
-            RaftCallbacks plain = member.owner();
+            RaftCallbacks plain = member.callbacks();
             RaftMetrics disk = new RaftMetrics() {
                 @Override
                 public void logWrite(long nanos, int entries) {
@@ -50,9 +50,9 @@ class StalledMemberTest {
                             .join();
                 }
             };
-            RaftCallbacks owner =
+            RaftCallbacks callbacks =
                     new RaftCallbacks(plain.state(), new Stalls(member, plain.listener()), plain.fatal(), disk);
-            member.group = RaftGroup.start(member.config(), TestLoops.CLIENTS, owner);
+            member.group = RaftGroup.start(member.config(), TestLoops.CLIENTS, callbacks);
         }
         cluster.commit("before");
     }

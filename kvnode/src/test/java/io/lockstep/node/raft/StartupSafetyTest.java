@@ -174,7 +174,7 @@ class StartupSafetyTest {
     void sameMemberTwiceInOneJvm_isRefused() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
             Member node = cluster.nodes.get(0);
-            assertThatThrownBy(() -> RaftGroup.start(node.config(), TestLoops.CLIENTS, node.owner()))
+            assertThatThrownBy(() -> RaftGroup.start(node.config(), TestLoops.CLIENTS, node.callbacks()))
                     .isInstanceOf(RaftStartException.class)
                     .hasMessageContaining("already used in this process by member n0");
             // The first one is untouched.

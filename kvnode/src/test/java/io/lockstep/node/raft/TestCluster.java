@@ -74,11 +74,11 @@ final class TestCluster implements AutoCloseable {
         Member start() throws RaftStartException, IOException {
             state = new FileState(directory.resolve("state"));
             state.onInstall = onInstall;
-            group = RaftGroup.start(config(), TestLoops.CLIENTS, owner());
+            group = RaftGroup.start(config(), TestLoops.CLIENTS, callbacks());
             return this;
         }
 
-        RaftCallbacks owner() {
+        RaftCallbacks callbacks() {
             return new RaftCallbacks(state, listener(), (what, cause) -> fatals.add(what), RaftMetrics.NONE);
         }
 

@@ -156,9 +156,9 @@ class RpcMethodTableTest {
         });
         node.rangesAreShort = true;
 
-        EncodedRangeResponse answer = (EncodedRangeResponse)
+        EncodedRangeResponse response = (EncodedRangeResponse)
                 call(full, "etcdserverpb.KV/Range", SCAN, call()).get();
-        assertThat(answer.header().getServed()).isEqualTo(ReadPath.READ_PATH_LINEARIZABLE);
+        assertThat(response.header().getServed()).isEqualTo(ReadPath.READ_PATH_LINEARIZABLE);
         assertThat(node.viewsHeld).hasValue(0);
     }
 

@@ -17,11 +17,11 @@ class SharedPrefixWaitersTest {
     private static final long END_NANOS = 1_000;
 
     private final List<Runnable> passes = new ArrayList<>();
-    private final SharedPrefixWaiters waits =
+    private final SharedPrefixWaiters waiters =
             new SharedPrefixWaiters(passes::add, () -> Runnable::run, TestAdmission.control());
 
     private CompletableFuture<Void> awaitSequence(Kind kind, long sequence, long heldBytes) {
-        return waits.await(
+        return waiters.await(
                 new Wait(
                         kind,
                         shares -> shares.stream().anyMatch(s -> s.getSequence() >= sequence),
@@ -31,7 +31,7 @@ class SharedPrefixWaitersTest {
     }
 
     private void publish(long sequence) {
-        waits.onView(List.of(Share.newBuilder().setSequence(sequence).build()));
+        waiters.onView(List.of(Share.newBuilder().setSequence(sequence).build()));
     }
 
     @Test
@@ -54,7 +54,7 @@ class SharedPrefixWaitersTest {
 
     @Test
     void view_withoutSharedPrefixes_schedulesNothing() {
-        waits.onView(List.of());
+        waiters.onView(List.of());
 
         assertThat(passes).isEmpty();
     }
@@ -70,12 +70,12 @@ class SharedPrefixWaitersTest {
     void wait_neverMet_endsWithItsTime() {
         CompletableFuture<Void> wait = awaitSequence(Kind.WRITE, 1, 0);
 
-        waits.onTick(END_NANOS - 1);
+        waiters.onTick(END_NANOS - 1);
         assertThat(wait).isNotDone();
-        waits.onTick(END_NANOS);
+        waiters.onTick(END_NANOS);
 
         assertThat(wait).isCompleted();
-        assertThat(waits.waiting(Kind.WRITE)).isZero();
+        assertThat(waiters.waiting(Kind.WRITE)).isZero();
     }
 
     @Test
@@ -97,8 +97,8 @@ class SharedPrefixWaitersTest {
         assertThat(awaitSequence(Kind.WRITE, 1, SharedPrefixWaiters.MAX_BYTES)).isNotDone();
 
         assertThat(awaitSequence(Kind.WRITE, 1, 1)).isCompletedExceptionally();
-        assertThat(waits.writesNotAwaited()).isEqualTo(1);
-        waits.onTick(END_NANOS);
+        assertThat(waiters.writesNotAwaited()).isEqualTo(1);
+        waiters.onTick(END_NANOS);
         assertThat(awaitSequence(Kind.WRITE, 1, 1)).isNotDone();
     }
 
@@ -106,17 +106,17 @@ class SharedPrefixWaitersTest {
     void waits_ofOneClient_leaveSpaceForOthers() {
         Wait wait = new Wait(Kind.PULL, shares -> false, 0, END_NANOS);
         for (int i = 0; i < 2_000; i++) {
-            var unused = waits.await(wait, TestAdmission.GREEDY);
+            var unused = waiters.await(wait, TestAdmission.GREEDY);
         }
-        assertThat(waits.await(wait, TestAdmission.GREEDY)).isCompletedExceptionally();
-        assertThat(waits.await(wait, TestAdmission.MODEST)).isNotDone();
+        assertThat(waiters.await(wait, TestAdmission.GREEDY)).isCompletedExceptionally();
+        assertThat(waiters.await(wait, TestAdmission.MODEST)).isNotDone();
     }
 
     @Test
     void close_endsTheWaitsAndRefusesNewOnes() {
         CompletableFuture<Void> wait = awaitSequence(Kind.PULL, 1, 0);
 
-        waits.close();
+        waiters.close();
 
         assertThat(wait).isCompleted();
         assertThatThrownBy(() -> awaitSequence(Kind.PULL, 1, 0).getNow(null))

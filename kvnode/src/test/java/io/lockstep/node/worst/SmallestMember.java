@@ -219,7 +219,7 @@ final class SmallestMember implements AutoCloseable {
                 view.site(),
                 view.shares(),
                 view.permissions().revision(),
-                state.writers()));
+                state.deduplication()));
     }
 
     /** Measures a job. */

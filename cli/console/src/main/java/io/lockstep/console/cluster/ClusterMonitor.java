@@ -28,7 +28,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private final Map<Endpoint, StatusPoller> probes = new LinkedHashMap<>();
 
     private final Deque<ViewSample> history = new ArrayDeque<>();
-    private List<SiteMembers> rosters = List.of();
+    private List<SiteMembers> membersBySite = List.of();
     private boolean closed;
 
     /**
@@ -70,34 +70,36 @@ public final class ClusterMonitor implements AutoCloseable {
         if (closed) {
             return;
         }
-        Map<Endpoint, PolledStatus> sightings = new LinkedHashMap<>();
-        probes.forEach((endpoint, poller) -> sightings.put(endpoint, poller.polled()));
-        rosters = SiteDiscovery.of(config.seeds(), sightings);
-        ClusterView picture = new ClusterViewBuilder(
-                        rosters,
-                        roster -> new ClusterViewBuilder.Label(
-                                config.names().apply(roster.endpoints()),
-                                access(roster).options()))
+        Map<Endpoint, PolledStatus> statuses = new LinkedHashMap<>();
+        probes.forEach((endpoint, poller) -> statuses.put(endpoint, poller.polled()));
+        membersBySite = SiteDiscovery.of(config.seeds(), statuses);
+        ClusterView view = new ClusterViewBuilder(
+                        membersBySite,
+                        siteMembers -> new ClusterViewBuilder.Label(
+                                config.names().apply(siteMembers.endpoints()),
+                                clientFactory(siteMembers).options()))
                 .build();
         history.add(new ViewSample(
-                history.isEmpty() ? 1 : history.getLast().number() + 1, System.currentTimeMillis() / 1e3, picture));
+                history.isEmpty() ? 1 : history.getLast().number() + 1, System.currentTimeMillis() / 1e3, view));
         if (history.size() > HISTORY.dividedBy(schedule.interval())) {
             history.removeFirst();
         }
         placeProbes();
     }
 
-    private MemberClientFactory access(SiteMembers roster) {
-        return roster.seeded() ? config.here() : config.elsewhere();
+    private MemberClientFactory clientFactory(SiteMembers siteMembers) {
+        return siteMembers.seeded() ? config.here() : config.elsewhere();
     }
 
     private void placeProbes() {
         Map<Endpoint, MemberClientFactory> wanted = new LinkedHashMap<>();
         config.seeds().forEach(seed -> wanted.put(seed, config.here()));
-        rosters.forEach(roster -> roster.endpoints().forEach(endpoint -> wanted.putIfAbsent(endpoint, access(roster))));
-        rosters.stream()
-                .flatMap(roster -> roster.bestInformed().setup().neighbours().stream())
-                .filter(site -> rosters.stream().anyMatch(roster -> !roster.seeded() && roster.matches(site)))
+        membersBySite.forEach(siteMembers ->
+                siteMembers.endpoints().forEach(endpoint -> wanted.putIfAbsent(endpoint, clientFactory(siteMembers))));
+        membersBySite.stream()
+                .flatMap(siteMembers -> siteMembers.bestInformed().setup().neighbours().stream())
+                .filter(site -> membersBySite.stream()
+                        .anyMatch(siteMembers -> !siteMembers.seeded() && siteMembers.matches(site)))
                 .forEach(
                         site -> site.endpoints().forEach(endpoint -> wanted.putIfAbsent(endpoint, config.elsewhere())));
         probes.entrySet().stream()
@@ -113,14 +115,14 @@ public final class ClusterMonitor implements AutoCloseable {
         return history.stream().filter(moment -> moment.number() > number).toList();
     }
 
-    public synchronized ClusterView picture() {
+    public synchronized ClusterView view() {
         return history.getLast().picture();
     }
 
     /** Returns the best-informed member of the site: its leader, if that answers. */
     public synchronized SingleMemberClient bestInformedMember(String siteId) {
-        SiteMembers site = rosters.stream()
-                .filter(roster -> roster.id().equals(siteId))
+        SiteMembers site = membersBySite.stream()
+                .filter(siteMembers -> siteMembers.id().equals(siteId))
                 .findFirst()
                 .orElseThrow(() -> gone("site"));
         return memberAt(SiteDiscovery.address(site.bestInformed().endpoint()));
@@ -134,11 +136,11 @@ public final class ClusterMonitor implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> gone("member"))
                 .getValue()
-                .target(nameAt(address));
+                .memberClient(nameAt(address));
     }
 
     private String nameAt(String address) {
-        List<SiteView> sites = picture().sites();
+        List<SiteView> sites = view().sites();
         return sites.stream()
                 .flatMap(site -> site.members().stream()
                         .filter(member -> member.address().equals(address))

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link ClusterView} from the members' polled statuses. */
 final class ClusterViewBuilder {
-    private final List<SiteMembers> rosters;
+    private final List<SiteMembers> membersBySite;
     private final Function<SiteMembers, Label> labels;
 
     /**
@@ -37,32 +37,32 @@ final class ClusterViewBuilder {
      */
     record Label(Optional<String> name, String logIn) {}
 
-    ClusterViewBuilder(List<SiteMembers> rosters, Function<SiteMembers, Label> labels) {
-        this.rosters = rosters;
+    ClusterViewBuilder(List<SiteMembers> membersBySite, Function<SiteMembers, Label> labels) {
+        this.membersBySite = membersBySite;
         this.labels = labels;
     }
 
     ClusterView build() {
-        List<SiteView> sites = rosters.stream().map(this::site).toList();
+        List<SiteView> sites = membersBySite.stream().map(this::site).toList();
         List<Link> links = new ArrayList<>();
         List<Problem> problems = new ArrayList<>();
         for (int i = 0; i < sites.size(); i++) {
-            List<Link> incoming = links(rosters.get(i).bestInformed(), sites.get(i));
+            List<Link> incoming = links(membersBySite.get(i).bestInformed(), sites.get(i));
             links.addAll(incoming);
-            problems.addAll(ProblemDetector.of(sites.get(i), rosters.get(i), incoming));
+            problems.addAll(ProblemDetector.of(sites.get(i), membersBySite.get(i), incoming));
         }
         problems.sort(Comparator.comparing(problem -> !problem.critical()));
         return new ClusterView(sites, links, problems);
     }
 
-    private SiteView site(SiteMembers roster) {
-        PolledStatus speaker = roster.bestInformed();
+    private SiteView site(SiteMembers siteMembers) {
+        PolledStatus speaker = siteMembers.bestInformed();
         SiteStatus status = speaker.setup().site();
         String endpoints =
-                roster.endpoints().stream().map(SiteDiscovery::address).collect(Collectors.joining(","));
+                siteMembers.endpoints().stream().map(SiteDiscovery::address).collect(Collectors.joining(","));
         return new SiteView(
-                roster.id(),
-                name(roster),
+                siteMembers.id(),
+                name(siteMembers),
                 status != null ? status.role() : speaker.clusterId() == 0 ? null : SiteStatus.Role.LEADS,
                 speaker.answers() && speaker.status().getLeader() != 0,
                 speaker.status().getHeader().getRevision(),
@@ -70,36 +70,39 @@ final class ClusterViewBuilder {
                         .mapToLong(SharedPrefix::conflicts)
                         .sum(),
                 " --endpoints " + TokenizedLine.escape(endpoints)
-                        + labels.apply(roster).logIn(),
-                roster.entries().stream().map(entry -> member(entry, roster)).toList());
+                        + labels.apply(siteMembers).logIn(),
+                siteMembers.entries().stream()
+                        .map(entry -> member(entry, siteMembers))
+                        .toList());
     }
 
-    private String name(SiteMembers roster) {
-        Stream<String> own = roster.bestInformed().setup().shares().stream().map(SharedPrefix::site);
-        Stream<String> atPeers = rosters.stream()
+    private String name(SiteMembers siteMembers) {
+        Stream<String> own =
+                siteMembers.bestInformed().setup().shares().stream().map(SharedPrefix::site);
+        Stream<String> atPeers = membersBySite.stream()
                 .flatMap(other -> other.bestInformed().setup().shares().stream())
                 .flatMap(share -> share.peers().stream())
-                .filter(peer -> roster.matches(peer.site()))
+                .filter(peer -> siteMembers.matches(peer.site()))
                 .map(SharedPrefix.Peer::name);
         return Stream.concat(own, atPeers)
                 .findFirst()
-                .or(() -> labels.apply(roster).name())
-                .orElse(roster.id());
+                .or(() -> labels.apply(siteMembers).name())
+                .orElse(siteMembers.id());
     }
 
     private String name(Site site) {
-        return rosters.stream()
-                .filter(roster -> roster.matches(site))
+        return membersBySite.stream()
+                .filter(siteMembers -> siteMembers.matches(site))
                 .findFirst()
                 .map(this::name)
                 .orElse(site.toString());
     }
 
-    private static MemberView member(MemberEntry entry, SiteMembers roster) {
+    private static MemberView member(MemberEntry entry, SiteMembers siteMembers) {
         Member member = entry.member();
         String name = member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
-        String id = roster.id() + "/" + (member.getID() == 0 ? name : Long.toHexString(member.getID()));
-        PolledStatus seen = entry.sighting();
+        String id = siteMembers.id() + "/" + (member.getID() == 0 ? name : Long.toHexString(member.getID()));
+        PolledStatus seen = entry.polled();
         if (seen == null) {
             return new MemberView(id, name, "", State.SILENT, !member.getIsLearner(), "it has not started yet", null);
         }
@@ -107,10 +110,10 @@ final class ClusterViewBuilder {
                 id,
                 name,
                 SiteDiscovery.address(seen.endpoint()),
-                state(seen, roster.bestInformed()),
+                state(seen, siteMembers.bestInformed()),
                 !member.getIsLearner(),
                 seen.failure(),
-                seen.answers() ? figures(seen, roster.bestInformed()) : null);
+                seen.answers() ? figures(seen, siteMembers.bestInformed()) : null);
     }
 
     private static State state(PolledStatus seen, PolledStatus speaker) {

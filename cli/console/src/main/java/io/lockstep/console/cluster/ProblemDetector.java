@@ -28,8 +28,8 @@ final class ProblemDetector {
         this.site = site;
     }
 
-    static List<Problem> of(SiteView site, SiteMembers roster, List<Link> incoming) {
-        PolledStatus speaker = roster.bestInformed();
+    static List<Problem> of(SiteView site, SiteMembers siteMembers, List<Link> incoming) {
+        PolledStatus speaker = siteMembers.bestInformed();
         ProblemDetector problems = new ProblemDetector(site);
         if (site.members().stream().allMatch(member -> member.state() == State.SILENT)) {
             problems.critical(
@@ -38,7 +38,8 @@ final class ProblemDetector {
         }
         problems.leader();
         site.members().forEach(problems::member);
-        List<StatusResponse> statuses = roster.polledStatuses()
+        List<StatusResponse> statuses = siteMembers
+                .polledStatuses()
                 .filter(PolledStatus::answers)
                 .map(PolledStatus::status)
                 .toList();

@@ -31,16 +31,16 @@ final class SiteDiscovery {
             .thenComparingLong(each -> each.status().getRaftAppliedIndex());
 
     private final List<Endpoint> seeds;
-    private final Map<Endpoint, PolledStatus> sightings;
+    private final Map<Endpoint, PolledStatus> statuses;
     private final List<SiteMembers> found = new ArrayList<>();
 
-    private SiteDiscovery(List<Endpoint> seeds, Map<Endpoint, PolledStatus> sightings) {
+    private SiteDiscovery(List<Endpoint> seeds, Map<Endpoint, PolledStatus> statuses) {
         this.seeds = seeds;
-        this.sightings = sightings;
+        this.statuses = statuses;
     }
 
-    static List<SiteMembers> of(List<Endpoint> seeds, Map<Endpoint, PolledStatus> sightings) {
-        SiteDiscovery discovery = new SiteDiscovery(seeds, sightings);
+    static List<SiteMembers> of(List<Endpoint> seeds, Map<Endpoint, PolledStatus> statuses) {
+        SiteDiscovery discovery = new SiteDiscovery(seeds, statuses);
         discovery.visit(new Site(0, seeds), true);
         for (int next = 0; next < discovery.found.size(); next++) {
             discovery.found.get(next).bestInformed().setup().neighbours().forEach(site -> discovery.visit(site, false));
@@ -71,13 +71,13 @@ final class SiteDiscovery {
         }
         for (long cluster : clusters) {
             if (found.stream().noneMatch(known -> known.id().equals(Long.toHexString(cluster)))) {
-                found.add(roster(cluster, entries, seeded));
+                found.add(siteMembers(cluster, entries, seeded));
             }
         }
     }
 
-    private SiteMembers roster(long cluster, List<PolledStatus> entries, boolean seeded) {
-        PolledStatus speaker = sightings.values().stream()
+    private SiteMembers siteMembers(long cluster, List<PolledStatus> entries, boolean seeded) {
+        PolledStatus speaker = statuses.values().stream()
                 .filter(each -> each.clusterId() == cluster)
                 .max(BETTER_INFORMED)
                 .orElseThrow();
@@ -85,7 +85,7 @@ final class SiteDiscovery {
                 .sorted(Comparator.comparing(Member::getName))
                 .limit(MAX_MEMBERS)
                 .map(member -> new MemberEntry(
-                        member, sightingOf(member, cluster, entries).orElse(null)))
+                        member, polledStatusOf(member, cluster, entries).orElse(null)))
                 .toList();
         return new SiteMembers(Long.toHexString(cluster), speaker, seats.isEmpty() ? unnamed(entries) : seats, seeded);
     }
@@ -103,7 +103,7 @@ final class SiteDiscovery {
                 .toList();
     }
 
-    private Optional<PolledStatus> sightingOf(Member member, long cluster, List<PolledStatus> entries) {
+    private Optional<PolledStatus> polledStatusOf(Member member, long cluster, List<PolledStatus> entries) {
         Predicate<PolledStatus> isIt = each -> each.clusterId() == cluster && each.memberId() == member.getID();
         return entries.stream()
                 .filter(isIt)
@@ -133,6 +133,6 @@ final class SiteDiscovery {
     }
 
     private PolledStatus at(Endpoint endpoint) {
-        return sightings.getOrDefault(endpoint, PolledStatus.pending(endpoint));
+        return statuses.getOrDefault(endpoint, PolledStatus.pending(endpoint));
     }
 }

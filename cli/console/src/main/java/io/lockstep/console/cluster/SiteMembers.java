@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  */
 record SiteMembers(String id, PolledStatus bestInformed, List<MemberEntry> entries, boolean seeded) {
 
-    /** @param sighting null if the member has no client address, as before its first start */
-    record MemberEntry(Member member, @Nullable PolledStatus sighting) {}
+    /** @param polled null if the member has no client address, as before its first start */
+    record MemberEntry(Member member, @Nullable PolledStatus polled) {}
 
     Stream<PolledStatus> polledStatuses() {
-        return entries.stream().flatMap(entry -> Stream.ofNullable(entry.sighting()));
+        return entries.stream().flatMap(entry -> Stream.ofNullable(entry.polled()));
     }
 
     List<Endpoint> endpoints() {

@@ -44,7 +44,7 @@ final class StatusPoller implements AutoCloseable {
     /** Written by the poller's thread, read by the monitor's. */
     private volatile PolledStatus polled;
 
-    private @Nullable MemberMetrics counters;
+    private @Nullable MemberMetrics metrics;
 
     StatusPoller(Endpoint endpoint, MemberClientFactory clients, PollSchedule schedule) {
         this.endpoint = endpoint;
@@ -59,7 +59,7 @@ final class StatusPoller implements AutoCloseable {
         return polled;
     }
 
-    SingleMemberClient target(String name) {
+    SingleMemberClient memberClient(String name) {
         if (clients.exposesPassword(endpoint)) {
             throw new CommandFailed(UNENCRYPTED);
         }
@@ -97,7 +97,7 @@ final class StatusPoller implements AutoCloseable {
             return new PolledStatus(
                     endpoint, Contact.ANSWERS, "", status, topology, withDetails ? load() : polled.load());
         } catch (ClientException failed) {
-            counters = null;
+            metrics = null;
             return polled.failed(
                     contact(failed),
                     failed.reason().contains("Connection refused")
@@ -135,9 +135,9 @@ final class StatusPoller implements AutoCloseable {
     }
 
     private MemberMetrics.Load load() {
-        MemberMetrics earlier = counters;
-        counters = clients.metrics().read(endpoint).orElse(null);
-        return counters == null ? MemberMetrics.Load.UNKNOWN : counters.since(earlier);
+        MemberMetrics earlier = metrics;
+        metrics = clients.metrics().read(endpoint).orElse(null);
+        return metrics == null ? MemberMetrics.Load.UNKNOWN : metrics.since(earlier);
     }
 
     @Override

@@ -60,11 +60,11 @@ public final class SteadyReadLoad {
     private static Second summary(ConsistencyLevel level, List<CompletableFuture<TimedCallResult>> reads) {
         List<TimedCallResult> answered = reads.stream()
                 .map(InterruptibleWait::await)
-                .filter(answer -> answer.result() != null)
+                .filter(call -> call.result() != null)
                 .sorted(Comparator.comparingDouble(TimedCallResult::latencyMillis))
                 .toList();
         Double stalest = answered.stream()
-                .flatMap(answer -> Stream.ofNullable(answer.result()))
+                .flatMap(call -> Stream.ofNullable(call.result()))
                 .flatMap(result -> Stream.ofNullable(result.stalenessMillis()))
                 .max(Double::compare)
                 .orElse(null);

@@ -13,12 +13,12 @@ import java.util.Map;
 /**
  * Lists the fault buttons of each site and member in a {@link ClusterView}, and passes a click on to the {@link FaultInjector}.
  */
-public record FaultButtonDispatcher(ClusterView picture, FaultInjector faults) {
+public record FaultButtonDispatcher(ClusterView view, FaultInjector faults) {
 
     /** Returns the buttons by the id of their site or member. */
     public Map<String, Buttons> buttons() {
         Map<String, Buttons> buttons = new HashMap<>();
-        for (SiteView site : picture.sites()) {
+        for (SiteView site : view.sites()) {
             buttons.put(site.id(), faults.ofSite(addresses(site)));
             site.members().forEach(member -> buttons.put(member.id(), faults.ofMember(member.address())));
         }
@@ -38,7 +38,7 @@ public record FaultButtonDispatcher(ClusterView picture, FaultInjector faults) {
         if (!buttons().getOrDefault(id, Buttons.NONE).offered().contains(action)) {
             throw new CommandFailed("this fault is not available here: \"kv tour\" starts clusters that have it");
         }
-        for (SiteView site : picture.sites()) {
+        for (SiteView site : view.sites()) {
             if (site.id().equals(id)) {
                 faults.applyToSite(action, addresses(site));
             }

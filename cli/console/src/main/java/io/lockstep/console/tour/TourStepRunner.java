@@ -230,24 +230,24 @@ public final class TourStepRunner {
     }
 
     private void write(SingleMemberClient member, String key, String value) {
-        TimedCallResult answer = new TimedKeyClient(member, key).write(value);
-        show(answer, answer.has(value));
+        TimedCallResult result = new TimedKeyClient(member, key).write(value);
+        show(result, result.has(value));
     }
 
     private void read(SingleMemberClient member, String key, ConsistencyLevel level, String expected) {
-        TimedCallResult answer = new TimedKeyClient(member, key).read(level);
-        show(answer, answer.has(expected));
+        TimedCallResult result = new TimedKeyClient(member, key).read(level);
+        show(result, result.has(expected));
     }
 
-    private void show(TimedCallResult answer, boolean asExpected) {
+    private void show(TimedCallResult result, boolean asExpected) {
         if (!asExpected) {
-            throw new CommandFailed("the " + answer.action() + " at " + answer.member()
-                    + (answer.failure() == null
+            throw new CommandFailed("the " + result.action() + " at " + result.member()
+                    + (result.failure() == null
                             ? " had an unexpected result"
-                            : " failed with \"" + answer.failure().reason() + "\"")
+                            : " failed with \"" + result.failure().reason() + "\"")
                     + ". A button or a busy machine may have disturbed the step: run it again");
         }
-        answers.add(answer);
+        answers.add(result);
     }
 
     static void awaitCondition(String what, BooleanSupplier condition) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ClusterViewBuilderTest {
-    private final Map<Endpoint, PolledStatus> sightings = new LinkedHashMap<>();
+    private final Map<Endpoint, PolledStatus> statuses = new LinkedHashMap<>();
 
     private static StatusResponse.Builder status(long member, long leader, long term) {
         return StatusResponse.newBuilder()
@@ -36,7 +36,7 @@ final class ClusterViewBuilderTest {
                         .build())
                 .toList();
         Endpoint endpoint = Endpoint.parse(host + ":2379");
-        sightings.put(
+        statuses.put(
                 endpoint,
                 new PolledStatus(
                         endpoint,
@@ -49,8 +49,8 @@ final class ClusterViewBuilderTest {
 
     private ClusterView from(String seed) {
         return new ClusterViewBuilder(
-                        SiteDiscovery.of(List.of(Endpoint.parse(seed + ":2379")), sightings),
-                        roster -> new ClusterViewBuilder.Label(Optional.empty(), ""))
+                        SiteDiscovery.of(List.of(Endpoint.parse(seed + ":2379")), statuses),
+                        siteMembers -> new ClusterViewBuilder.Label(Optional.empty(), ""))
                 .build();
     }
 
@@ -132,7 +132,7 @@ final class ClusterViewBuilderTest {
     @Test
     void leader_thatStopsAnswering_isNotRememberedAsLeading() {
         Stream.of(1, 2, 3).forEach(n -> answers("n" + n, status(n, 1, 1)));
-        sightings.replaceAll((endpoint, seen) -> seen.failed(PolledStatus.Contact.SILENT, "connection refused"));
+        statuses.replaceAll((endpoint, seen) -> seen.failed(PolledStatus.Contact.SILENT, "connection refused"));
 
         assertThat(from("n1").sites().get(0).hasLeader()).isFalse();
         assertThat(from("n1").problems())

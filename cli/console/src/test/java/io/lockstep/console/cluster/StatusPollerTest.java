@@ -29,7 +29,7 @@ final class StatusPollerTest {
                     new StatusPoller(Endpoint.parse(address), clients, new PollSchedule(Duration.ofSeconds(1)))) {
                 await().until(() -> poller.polled().failure().contains("does not send your password"));
 
-                assertThatThrownBy(() -> poller.target("n1")).hasMessageContaining("without TLS");
+                assertThatThrownBy(() -> poller.memberClient("n1")).hasMessageContaining("without TLS");
                 member.setSoTimeout(1);
                 assertThatThrownBy(member::accept).isInstanceOf(IOException.class);
             }

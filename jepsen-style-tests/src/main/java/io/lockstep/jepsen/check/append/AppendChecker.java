@@ -24,7 +24,7 @@ import java.util.TreeMap;
 public final class AppendChecker {
     private static final String NAME = "transactions";
 
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private final Map<String, ListVersionOrder> lists = new TreeMap<>();
 
     private AppendChecker() {}
@@ -50,12 +50,12 @@ public final class AppendChecker {
                 transactions.stream().filter(happened::contains).toList());
         lists.values().forEach(list -> list.dependencies(happened, graph));
         graph.addRealTime();
-        CycleFinder.find(graph).forEach((name, cycle) -> findings.violation("%s: %s", name, inWords(cycle, graph)));
-        return findings.result(NAME, transactions.size() + " transactions on " + lists.size() + " lists");
+        CycleFinder.find(graph).forEach((name, cycle) -> violations.violation("%s: %s", name, inWords(cycle, graph)));
+        return violations.result(NAME, transactions.size() + " transactions on " + lists.size() + " lists");
     }
 
     private ListVersionOrder list(String name) {
-        return lists.computeIfAbsent(name, unused -> new ListVersionOrder(name, findings));
+        return lists.computeIfAbsent(name, unused -> new ListVersionOrder(name, violations));
     }
 
     private void noteAppends(Transaction transaction) {
@@ -85,7 +85,7 @@ public final class AppendChecker {
             List<String> external = showsOwn ? elements.subList(0, before) : List.of();
             List<String> earlier = showsOwn ? found.putIfAbsent(step.list(), external) : null;
             if (!showsOwn || (earlier != null && !earlier.equals(external))) {
-                findings.violation(
+                violations.violation(
                         "internal: %s was read as %s, against what this transaction had read and appended: %s",
                         step.list(), elements, transaction.label());
             } else if (earlier == null) {

@@ -17,7 +17,7 @@ import java.util.Set;
  */
 final class ListVersionOrder {
     private final String name;
-    private final ViolationCollector findings;
+    private final ViolationCollector violations;
     private final Map<String, Transaction> writers = new HashMap<>();
     /**
      * The last element that each transaction appended. Other transactions must never see only a part of a transaction's
@@ -37,14 +37,14 @@ final class ListVersionOrder {
      */
     record Seen(Transaction reader, List<String> elements, List<String> whole) {}
 
-    ListVersionOrder(String name, ViolationCollector findings) {
+    ListVersionOrder(String name, ViolationCollector violations) {
         this.name = name;
-        this.findings = findings;
+        this.violations = violations;
     }
 
     void appended(Transaction writer, String element) {
         if (writers.putIfAbsent(element, writer) != null) {
-            findings.inconclusive("%s was appended to %s twice: appends cannot be told apart", element, name);
+            violations.inconclusive("%s was appended to %s twice: appends cannot be told apart", element, name);
         }
         finals.put(writer, element);
     }
@@ -68,7 +68,7 @@ final class ListVersionOrder {
         }
         for (Seen read : reads) {
             if (!order.subList(0, read.whole().size()).equals(read.whole())) {
-                findings.violation(
+                violations.violation(
                         "incompatible-order: %s was read as %s and as %s: %s",
                         name, read.whole(), order, read.reader().label());
             }
@@ -83,15 +83,15 @@ final class ListVersionOrder {
         for (String element : read.whole()) {
             Transaction writer = writers.get(element);
             if (!met.add(element)) {
-                findings.violation(
+                violations.violation(
                         "duplicate-elements: %s has %s twice: %s",
                         name, element, read.reader().label());
             } else if (writer == null) {
-                findings.violation(
+                violations.violation(
                         "phantom: %s has %s, which nobody appended: %s",
                         name, element, read.reader().label());
             } else if (writer.outcome() == Outcome.FAIL) {
-                findings.violation(
+                violations.violation(
                         "G1a: %s has %s, whose transaction failed: %s; read by %s",
                         name, element, writer.label(), read.reader().label());
             }
@@ -100,7 +100,7 @@ final class ListVersionOrder {
             String last = read.elements().get(read.elements().size() - 1);
             Transaction writer = writers.get(last);
             if (writer != null && !last.equals(finals.get(writer))) {
-                findings.violation(
+                violations.violation(
                         "G1b: %s ends with %s, after which its transaction appended more: %s; read by %s",
                         name, last, writer.label(), read.reader().label());
             }
@@ -113,7 +113,7 @@ final class ListVersionOrder {
             Transaction writer = writers.get(order.get(place));
             Transaction next = writers.get(order.get(place + 1));
             if (writer != null && next != null && writer.outcome() == Outcome.FAIL && next.outcome() != Outcome.FAIL) {
-                findings.violation(
+                violations.violation(
                         "dirty-update: to %s, %s was appended after %s, whose transaction failed: %s; %s",
                         name, order.get(place + 1), order.get(place), writer.label(), next.label());
             }
@@ -128,7 +128,7 @@ final class ListVersionOrder {
             }
             Transaction other = updates.putIfAbsent(read.elements(), read.reader());
             if (other != null && other != read.reader()) {
-                findings.violation(
+                violations.violation(
                         "lost-update: both read %s as %s and appended to it: %s; %s",
                         name, read.elements(), other.label(), read.reader().label());
             }

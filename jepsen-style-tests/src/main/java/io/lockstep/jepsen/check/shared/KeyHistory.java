@@ -30,19 +30,20 @@ final class KeyHistory {
     /** The visible value at the end of the run; null if the key is absent. */
     final @Nullable String visible;
 
-    private final FinalSiteState ending;
+    private final FinalSiteState finalState;
     private final Map<String, KeyWrite> puts = new HashMap<>();
 
-    private KeyHistory(String key, FinalSiteState ending) {
+    private KeyHistory(String key, FinalSiteState finalState) {
         this.key = key;
         this.prefix = SharedPrefix.of(key);
-        this.ending = ending;
-        this.visible = ending.members().get(0).keys().get(key);
+        this.finalState = finalState;
+        this.visible = finalState.members().get(0).keys().get(key);
     }
 
-    static Collection<KeyHistory> all(List<Operation> history, FinalSiteState ending) {
+    static Collection<KeyHistory> all(List<Operation> history, FinalSiteState finalState) {
         Map<String, KeyHistory> stories = new TreeMap<>();
-        Function<String, KeyHistory> story = key -> stories.computeIfAbsent(key, absent -> new KeyHistory(key, ending));
+        Function<String, KeyHistory> story =
+                key -> stories.computeIfAbsent(key, absent -> new KeyHistory(key, finalState));
         for (Operation operation : history) {
             KeyWrite.of(operation).forEach(write -> story.apply(write.key()).add(write));
             if (operation.outcome() == Outcome.OK) {
@@ -56,8 +57,8 @@ final class KeyHistory {
                         .forEach(seen -> story.apply(seen.key()).saw(operation, seen.value()));
             }
         }
-        FinalSiteState.Member first = ending.members().get(0);
-        first.keys().keySet().forEach(key -> stories.putIfAbsent(key, new KeyHistory(key, ending)));
+        FinalSiteState.Member first = finalState.members().get(0);
+        first.keys().keySet().forEach(key -> stories.putIfAbsent(key, new KeyHistory(key, finalState)));
         first.rivals().forEach(rival -> story.apply(rival.key()).listed.add(rival));
         return stories.values();
     }
@@ -86,7 +87,7 @@ final class KeyHistory {
     }
 
     String siteOf(KeyWrite write) {
-        return ending.siteOf(write.operation());
+        return finalState.siteOf(write.operation());
     }
 
     /** Returns whether a value is visible, or listed in a conflict, at the end of the run. */
@@ -99,10 +100,10 @@ final class KeyHistory {
     boolean isDurable(KeyWrite write) {
         List<Operation> seen = sightingsOf(write.value());
         boolean happened = write.isAcknowledged() || !seen.isEmpty();
-        return (happened && ending.restoresDuring(write.operation()).isEmpty())
+        return (happened && finalState.restoresDuring(write.operation()).isEmpty())
                 || write.isConfirmedByPeer()
                 || remains(write.value())
-                || seen.stream().anyMatch(reader -> !ending.siteOf(reader).equals(siteOf(write)));
+                || seen.stream().anyMatch(reader -> !finalState.siteOf(reader).equals(siteOf(write)));
     }
 
     /**
@@ -111,7 +112,7 @@ final class KeyHistory {
      */
     boolean replacesForGood(KeyWrite write) {
         return isDurable(write)
-                && ending.restoresDuring(write.operation()).stream()
+                && finalState.restoresDuring(write.operation()).stream()
                         .map(SiteRestore::copied)
                         .noneMatch(copied -> copied.contains(prefix));
     }

@@ -30,18 +30,18 @@ final class LostWriteChecker {
 
     private static final Duration MOVED_CLOCK_ERROR = Duration.ofHours(3);
 
-    private final FinalSiteState ending;
+    private final FinalSiteState finalState;
     private final long originNanos;
     private final long clockErrorNanos;
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private final List<String> losses = new ArrayList<>();
     private int durable;
     private int excused;
 
-    LostWriteChecker(FinalSiteState ending, long originNanos) {
-        this.ending = ending;
+    LostWriteChecker(FinalSiteState finalState, long originNanos) {
+        this.finalState = finalState;
         this.originNanos = originNanos;
-        this.clockErrorNanos = (ending.clocksMoved() ? MOVED_CLOCK_ERROR : CLOCK_ERROR).toNanos();
+        this.clockErrorNanos = (finalState.clocksMoved() ? MOVED_CLOCK_ERROR : CLOCK_ERROR).toNanos();
     }
 
     CheckResult check(Collection<KeyHistory> keys) {
@@ -51,19 +51,19 @@ final class LostWriteChecker {
             findUnwrittenValues(keyHistory);
             checkConflict(keyHistory);
         }
-        if (losses.size() > ending.droppedVersions()) {
-            losses.forEach(loss -> findings.violation("%s", loss));
+        if (losses.size() > finalState.droppedVersions()) {
+            losses.forEach(loss -> violations.violation("%s", loss));
         }
         long resolutions = keys.stream()
                 .flatMap(keyHistory -> keyHistory.writes.stream())
                 .filter(write -> write.isResolution() && write.isAcknowledged())
                 .count();
-        return findings.result(
+        return violations.result(
                 "no write lost",
                 String.format(
                         "%d values of %d keys, %d resolutions; unknown outcomes may have replaced %d values,"
                                 + " and the limit of versions per key dropped %d",
-                        durable, keys.size(), resolutions, excused, ending.droppedVersions()));
+                        durable, keys.size(), resolutions, excused, finalState.droppedVersions()));
     }
 
     private void findLostValues(KeyHistory keyHistory) {
@@ -97,8 +97,8 @@ final class LostWriteChecker {
                         .filter(other -> !other.equals(put) && !isOlder(other, put, 0))
                         .anyMatch(other -> !keyHistory.siteOf(other).equals(keyHistory.siteOf(put))
                                 || !other.isAcknowledged()
-                                || !ending.restoresDuring(other.operation()).isEmpty()
-                                || !ending.restoresDuring(put.operation()).isEmpty());
+                                || !finalState.restoresDuring(other.operation()).isEmpty()
+                                || !finalState.restoresDuring(put.operation()).isEmpty());
     }
 
     /** Returns whether the timestamp of {@code write} is certainly below that of {@code other} plus the margin. */
@@ -137,13 +137,13 @@ final class LostWriteChecker {
     private void findUnwrittenValues(KeyHistory keyHistory) {
         keyHistory.sightings.forEach((value, readers) -> {
             if (keyHistory.putOf(value) == null) {
-                findings.violation(
+                violations.violation(
                         "nobody has written %s to %s: %s",
                         value, keyHistory.key, readers.get(0).describe(originNanos));
             }
         });
         if (keyHistory.visible != null && keyHistory.putOf(keyHistory.visible) == null) {
-            findings.violation("%s ends as %s, which nobody has written", keyHistory.key, keyHistory.visible);
+            violations.violation("%s ends as %s, which nobody has written", keyHistory.key, keyHistory.visible);
         }
     }
 
@@ -152,10 +152,11 @@ final class LostWriteChecker {
             return;
         }
         if (keyHistory.listed.stream().map(ConflictingVersion::value).distinct().count() < 2) {
-            findings.violation("the conflict of %s has no versions that differ: %s", keyHistory.key, keyHistory.listed);
+            violations.violation(
+                    "the conflict of %s has no versions that differ: %s", keyHistory.key, keyHistory.listed);
         }
         if (!Objects.equals(keyHistory.listed.get(0).value(), keyHistory.visible)) {
-            findings.violation(
+            violations.violation(
                     "%s ends as %s, but its conflict is %s",
                     keyHistory.key, Objects.toString(keyHistory.visible, "absent"), keyHistory.listed);
         }
@@ -166,9 +167,9 @@ final class LostWriteChecker {
                     ? mayHaveOpenDeletion(keyHistory, rival.site())
                     : put != null && keyHistory.siteOf(put).equals(rival.site());
             if (!written) {
-                findings.violation("%s lists %s, but that site has no such write left", keyHistory.key, rival);
+                violations.violation("%s lists %s, but that site has no such write left", keyHistory.key, rival);
             } else if (winner != null && put != null && isOlder(winner, put, 0)) {
-                findings.violation(
+                violations.violation(
                         "%s hides the newer %s behind the older %s", keyHistory.key, describe(put), describe(winner));
             }
         }
@@ -181,7 +182,7 @@ final class LostWriteChecker {
                 .toList();
         long lastReplacedNanos = own.stream()
                 .filter(write -> write.isAcknowledged() && write.replacesDeletions())
-                .filter(write -> ending.restoresDuring(write.operation()).isEmpty())
+                .filter(write -> finalState.restoresDuring(write.operation()).isEmpty())
                 .mapToLong(write -> write.operation().invokedNanos())
                 .max()
                 .orElse(Long.MIN_VALUE);

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * For the lag, the site has reported a bound that covers the time at which its peer acknowledged the write.
  */
 final class ResurrectionChecker {
-    private final FinalSiteState ending;
+    private final FinalSiteState finalState;
     private final long originNanos;
     private final List<Operation> bounds;
     private final ViolationCollector revived = new ViolationCollector();
@@ -32,8 +32,8 @@ final class ResurrectionChecker {
     private int overwritten;
     private int confirmed;
 
-    ResurrectionChecker(CheckerInput input, FinalSiteState ending) {
-        this.ending = ending;
+    ResurrectionChecker(CheckerInput input, FinalSiteState finalState) {
+        this.finalState = finalState;
         this.originNanos = input.originNanos();
         this.bounds = input.history().stream()
                 .filter(operation -> operation.action() instanceof Action.AskLag && operation.outcome() == Outcome.OK)
@@ -67,7 +67,7 @@ final class ResurrectionChecker {
                         "%s still has %s in the end, after %s", keyHistory.key, value, describe(write.operation()));
             }
             keyHistory.sightingsOf(value).stream()
-                    .filter(reader -> ending.restoresDuring(reader).isEmpty())
+                    .filter(reader -> finalState.restoresDuring(reader).isEmpty())
                     .filter(reader -> reader.invokedNanos() > write.operation().returnedNanos())
                     .forEach(reader -> checkLateSighting(keyHistory, write, reader));
         }
@@ -105,7 +105,7 @@ final class ResurrectionChecker {
 
     private boolean precedesAtSite(Operation earlier, Operation later) {
         return earlier.returnedNanos() < later.invokedNanos()
-                && ending.siteOf(earlier).equals(ending.siteOf(later));
+                && finalState.siteOf(earlier).equals(finalState.siteOf(later));
     }
 
     private String describe(Operation operation) {

@@ -19,24 +19,24 @@ import java.util.stream.Stream;
 public final class SharedPrefixCheckers {
     private SharedPrefixCheckers() {}
 
-    public static List<CheckResult> of(CheckerInput input, FinalSiteState ending) {
-        Collection<KeyHistory> keys = KeyHistory.all(input.history(), ending);
+    public static List<CheckResult> of(CheckerInput input, FinalSiteState finalState) {
+        Collection<KeyHistory> keys = KeyHistory.all(input.history(), finalState);
         List<CheckResult> results = new ArrayList<>();
-        results.add(sameState(input, ending));
-        results.add(new LostWriteChecker(ending, input.originNanos()).check(keys));
-        results.addAll(new ResurrectionChecker(input, ending).check(keys));
-        results.add(rest(ending));
+        results.add(sameState(input, finalState));
+        results.add(new LostWriteChecker(finalState, input.originNanos()).check(keys));
+        results.addAll(new ResurrectionChecker(input, finalState).check(keys));
+        results.add(rest(finalState));
         return results;
     }
 
     /** Checks S7: all members of both sites have the same visible keys and the same conflicts. */
-    private static CheckResult sameState(CheckerInput input, FinalSiteState ending) {
-        ViolationCollector findings = new ViolationCollector();
-        FinalSiteState.Member first = ending.members().get(0);
-        for (int node = 2; node <= ending.members().size(); node++) {
-            FinalSiteState.Member other = ending.members().get(node - 1);
-            compare(first.keys(), other.keys(), node, findings);
-            compare(conflicts(first), conflicts(other), node, findings);
+    private static CheckResult sameState(CheckerInput input, FinalSiteState finalState) {
+        ViolationCollector violations = new ViolationCollector();
+        FinalSiteState.Member first = finalState.members().get(0);
+        for (int node = 2; node <= finalState.members().size(); node++) {
+            FinalSiteState.Member other = finalState.members().get(node - 1);
+            compare(first.keys(), other.keys(), node, violations);
+            compare(conflicts(first), conflicts(other), node, violations);
         }
         // Count conflicts by their oldest version, which distinguishes successive conflicts of the same key.
         long seen = Stream.concat(
@@ -49,13 +49,13 @@ public final class SharedPrefixCheckers {
                 .distinct()
                 .count();
         if (seen == 0) {
-            findings.inconclusive("no conflict was ever listed");
+            violations.inconclusive("no conflict was ever listed");
         }
-        return findings.result(
+        return violations.result(
                 "same state",
                 String.format(
                         "%d members with %d keys and %d open conflicts; %d conflicts were seen in all",
-                        ending.members().size(),
+                        finalState.members().size(),
                         first.keys().size(),
                         conflicts(first).size(),
                         seen));
@@ -69,12 +69,13 @@ public final class SharedPrefixCheckers {
         return rivals.stream().collect(Collectors.groupingBy(ConflictingVersion::key));
     }
 
-    private static <T> void compare(Map<String, T> first, Map<String, T> other, int node, ViolationCollector findings) {
+    private static <T> void compare(
+            Map<String, T> first, Map<String, T> other, int node, ViolationCollector violations) {
         Set<String> keys = new TreeSet<>(first.keySet());
         keys.addAll(other.keySet());
         for (String key : keys) {
             if (!Objects.equals(first.get(key), other.get(key))) {
-                findings.violation(
+                violations.violation(
                         "for %s, n1 has %s, but n%d has %s",
                         key,
                         Objects.toString(first.get(key), "nothing"),
@@ -85,20 +86,21 @@ public final class SharedPrefixCheckers {
     }
 
     /** Checks S10: without clients, neither revisions nor rows nor Raft logs change. */
-    private static CheckResult rest(FinalSiteState ending) {
-        ViolationCollector findings = new ViolationCollector();
-        if (!ending.before().equals(ending.after())) {
-            findings.violation(
-                    "the sites keep changing without clients: %s, and then %s", ending.before(), ending.after());
+    private static CheckResult rest(FinalSiteState finalState) {
+        ViolationCollector violations = new ViolationCollector();
+        if (!finalState.before().equals(finalState.after())) {
+            violations.violation(
+                    "the sites keep changing without clients: %s, and then %s",
+                    finalState.before(), finalState.after());
         }
-        boolean forgot = ending.after().stream().allMatch(FinalSiteState.Counters::hasForgotten);
-        if (!forgot && !ending.clocksMoved()) {
-            findings.inconclusive("a site has never garbage collected a tombstone");
+        boolean forgot = finalState.after().stream().allMatch(FinalSiteState.Counters::hasForgotten);
+        if (!forgot && !finalState.clocksMoved()) {
+            violations.inconclusive("a site has never garbage collected a tombstone");
         }
-        return findings.result(
+        return violations.result(
                 "rest",
                 "revisions "
-                        + ending.after().stream()
+                        + finalState.after().stream()
                                 .map(site -> String.valueOf(site.revision()))
                                 .collect(Collectors.joining(", "))
                         + (forgot ? "; both sites have garbage collected tombstones" : ""));

@@ -17,7 +17,7 @@ final class ExactlyOnceChecker {
 
     /** @param applied the names of the calls in the log, once for each time that a call was applied */
     static CheckResult check(String name, List<EnqueueAttempt> calls, List<String> applied) {
-        ViolationCollector findings = new ViolationCollector();
+        ViolationCollector violations = new ViolationCollector();
         Map<String, Integer> times = new HashMap<>();
         applied.forEach(call -> times.merge(call, 1, Integer::sum));
         for (EnqueueAttempt call : calls) {
@@ -25,15 +25,15 @@ final class ExactlyOnceChecker {
             int least = call.isAnswered() ? 1 : 0;
             int most = call.outcome() == Outcome.FAIL ? 0 : 1;
             if (count < least || count > most) {
-                findings.violation("%s ended as %s, and was applied %d times", call.value(), call.outcome(), count);
+                violations.violation("%s ended as %s, and was applied %d times", call.value(), call.outcome(), count);
             }
             times.remove(call.value());
         }
-        times.keySet().forEach(call -> findings.violation("%s was applied, but no such call returned", call));
+        times.keySet().forEach(call -> violations.violation("%s was applied, but no such call returned", call));
         if (count(calls, Outcome.OK) == 0) {
-            findings.inconclusive("no call was acknowledged");
+            violations.inconclusive("no call was acknowledged");
         }
-        return findings.result(
+        return violations.result(
                 name,
                 String.format(
                         "%d acknowledged, %d failed, %d unknown",

@@ -63,18 +63,18 @@ public record ManagedRecipeHistory(
     }
 
     private CheckResult checkLatchesReturn() {
-        ViolationCollector findings = new ViolationCollector();
-        latch.silent().forEach(name -> findings.violation("%s never led again after the faults", name));
-        return findings.result("latch returns", "each latch leads again after the faults");
+        ViolationCollector violations = new ViolationCollector();
+        latch.silent().forEach(name -> violations.violation("%s never led again after the faults", name));
+        return violations.result("latch returns", "each latch leads again after the faults");
     }
 
     private CheckResult checkClients() {
-        ViolationCollector findings = new ViolationCollector();
-        clients.surprises().forEach(surprise -> findings.violation("%s", surprise));
+        ViolationCollector violations = new ViolationCollector();
+        clients.surprises().forEach(surprise -> violations.violation("%s", surprise));
         if (clients.cuts() == 0) {
-            findings.inconclusive("no client was cut off");
+            violations.inconclusive("no client was cut off");
         }
-        return findings.result(
+        return violations.result(
                 "clients", String.format("cut off %d times, %d connections broken", clients.cuts(), clients.breaks()));
     }
 

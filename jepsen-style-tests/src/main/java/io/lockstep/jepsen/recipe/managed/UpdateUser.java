@@ -40,9 +40,10 @@ final class UpdateUser implements Runnable {
             context.pauseUpTo(PAUSE_MILLIS);
             int amount = 1 + context.random().nextInt(MAX_AMOUNT);
             String call = context.name() + "-" + calls.size();
-            CounterCall addition = CounterCall.of(amount, () -> add(amount, call));
-            additions.add(addition);
-            calls.add(new EnqueueAttempt(call, addition.sentNanos(), addition.answeredNanos(), addition.outcome()));
+            CounterCall counterCall = CounterCall.of(amount, () -> add(amount, call));
+            additions.add(counterCall);
+            calls.add(new EnqueueAttempt(
+                    call, counterCall.sentNanos(), counterCall.answeredNanos(), counterCall.outcome()));
         });
     }
 

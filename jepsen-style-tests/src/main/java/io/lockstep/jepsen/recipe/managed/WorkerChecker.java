@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 final class WorkerChecker {
     private static final String NAME = "worker";
 
-    private final ViolationCollector findings = new ViolationCollector();
+    private final ViolationCollector violations = new ViolationCollector();
     private final ManagedRecipeHistory.OfQueue queue;
     private final Map<String, List<String>> finished;
 
@@ -35,7 +35,7 @@ final class WorkerChecker {
         checker.checkEnds();
         checker.checkAttempts();
         long whole = checker.checkDeadLetters();
-        return checker.findings.result(
+        return checker.violations.result(
                 NAME,
                 String.format(
                         "%d attempts; %d items finished; %d dead letters, of which handlers saw %d at each attempt",
@@ -56,19 +56,19 @@ final class WorkerChecker {
         Set<String> ended = new HashSet<>();
         for (String value : ends) {
             if (!ended.add(value)) {
-                findings.violation("%s was finished, or became a dead letter, more than once", value);
+                violations.violation("%s was finished, or became a dead letter, more than once", value);
             }
             if (!known.contains(value)) {
-                findings.violation("%s was in the queue, but nobody added it", value);
+                violations.violation("%s was in the queue, but nobody added it", value);
             }
         }
         if (!queue.emptied()) {
-            findings.inconclusive("the workers did not empty the queue in time");
+            violations.inconclusive("the workers did not empty the queue in time");
             return;
         }
         queue.added().stream()
                 .filter(item -> item.isAnswered() && !ended.contains(item.value()))
-                .forEach(item -> findings.violation("lost: %s is neither finished nor a dead letter", item.value()));
+                .forEach(item -> violations.violation("lost: %s is neither finished nor a dead letter", item.value()));
     }
 
     private void checkAttempts() {
@@ -78,13 +78,13 @@ final class WorkerChecker {
             if (isInLog
                     ? attempt.finished() == FencedWriteOutcome.REFUSED
                     : attempt.finished() == FencedWriteOutcome.DONE) {
-                findings.violation("the log says otherwise: %s", attempt);
+                violations.violation("the log says otherwise: %s", attempt);
             }
             if (attempt.number() < 1 || attempt.number() > QueueJobHandler.ATTEMPTS) {
-                findings.violation("an item has %d attempts: %s", QueueJobHandler.ATTEMPTS, attempt);
+                violations.violation("an item has %d attempts: %s", QueueJobHandler.ATTEMPTS, attempt);
             }
             if (!made.add(attempt.value() + " " + attempt.number())) {
-                findings.violation("an attempt was made twice: %s", attempt);
+                violations.violation("an attempt was made twice: %s", attempt);
             }
         }
     }
@@ -95,12 +95,13 @@ final class WorkerChecker {
                 queue.attempts().stream().collect(Collectors.groupingBy(HandlerAttempt::value, Collectors.counting()));
         queue.deadLetters().stream()
                 .filter(letter -> letter.attempts() != QueueJobHandler.ATTEMPTS)
-                .forEach(letter -> findings.violation("an item has %d attempts: %s", QueueJobHandler.ATTEMPTS, letter));
+                .forEach(letter ->
+                        violations.violation("an item has %d attempts: %s", QueueJobHandler.ATTEMPTS, letter));
         long whole = queue.deadLetters().stream()
                 .filter(letter -> runs.getOrDefault(letter.value(), 0L) == QueueJobHandler.ATTEMPTS)
                 .count();
         if (whole == 0) {
-            findings.inconclusive("no dead letter reached a handler at each of its attempts");
+            violations.inconclusive("no dead letter reached a handler at each of its attempts");
         }
         return whole;
     }

@@ -25,28 +25,28 @@ public record NumberedWriteHistory(
 
     /** @param calmNanos returns how much of an interval was free of faults */
     public CheckResult check(EventLog log, LongBinaryOperator calmNanos) {
-        ViolationCollector findings = new ViolationCollector();
-        surprises.forEach(surprise -> findings.violation("%s", surprise));
-        Map<Call, String> replaced = executions(log, findings);
+        ViolationCollector violations = new ViolationCollector();
+        surprises.forEach(surprise -> violations.violation("%s", surprise));
+        Map<Call, String> replaced = executions(log, violations);
         for (NumberedWriteRecord write : sent) {
             String before = replaced.get(new Call(write.user(), write.number()));
             if (write.outcome() == Outcome.OK
                     ? !write.answer().equals(before)
                     : write.outcome() == Outcome.FAIL && before != null) {
-                findings.violation(
+                violations.violation(
                         "W2: %s, but the log says: %s", write, before == null ? "not executed" : "replaced " + before);
             }
             long endNanos = write.startNanos() + NumberedWriteRunner.TIMEOUT.toNanos();
             if (write.outcome() == Outcome.UNKNOWN
                     && !isExplained(write)
                     && calmNanos.applyAsLong(write.startNanos(), endNanos) >= CALM_NANOS) {
-                findings.violation("W3: %s, although half of its timeout passed without a fault", write);
+                violations.violation("W3: %s, although half of its timeout passed without a fault", write);
             }
         }
         if (count(Outcome.OK) == 0) {
-            findings.inconclusive("no numbered write was acknowledged");
+            violations.inconclusive("no numbered write was acknowledged");
         }
-        return findings.result(
+        return violations.result(
                 "exactly once",
                 String.format(
                         "%d acknowledged, %d failed, %d unknown; %d answers were cut off",
@@ -62,7 +62,7 @@ public record NumberedWriteHistory(
     }
 
     /** Returns the value that each executed write has replaced. */
-    private Map<Call, String> executions(EventLog log, ViolationCollector findings) {
+    private Map<Call, String> executions(EventLog log, ViolationCollector violations) {
         Map<Call, String> replaced = new HashMap<>();
         Map<String, Long> newest = new HashMap<>();
         sent.forEach(write -> newest.put(write.user(), 0L));
@@ -77,10 +77,10 @@ public record NumberedWriteHistory(
                 long number = Long.parseLong(after.value())
                         - (change.key().endsWith(NumberedWriteRecord.SUM) ? Long.parseLong(before) : 0);
                 if (replaced.put(new Call(user, number), before) != null) {
-                    findings.violation(
+                    violations.violation(
                             "W1: write %d of %s was executed again at revision %d", number, user, change.revision());
                 } else if (number < last) {
-                    findings.violation("W4: write %d of %s took effect after its write %d", number, user, last);
+                    violations.violation("W4: write %d of %s took effect after its write %d", number, user, last);
                 }
                 newest.put(user, number);
             }

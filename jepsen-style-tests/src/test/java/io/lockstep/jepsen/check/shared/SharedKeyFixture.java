@@ -98,9 +98,9 @@ final class SharedKeyFixture {
     }
 
     List<String> objectorsTo(FinalSiteState.Member first, FinalSiteState.Member second, FinalSiteState.Counters later) {
-        FinalSiteState ending = new FinalSiteState(
+        FinalSiteState finalState = new FinalSiteState(
                 List.of(first, second), List.of(counters, counters), List.of(counters, later), restores, clocksMoved);
-        return SharedPrefixCheckers.of(new CheckerInput(history, 0, Map.of()), ending).stream()
+        return SharedPrefixCheckers.of(new CheckerInput(history, 0, Map.of()), finalState).stream()
                 .filter(result -> result.verdict() == Verdict.INVALID)
                 .map(CheckResult::checker)
                 .toList();

@@ -45,8 +45,8 @@ final class BatchAttempt<Q, A> implements CallAttempt.Owner<Q, A> {
                 .orElse(writes.get(0))
                 .call();
         this.endNanos = System.nanoTime() + spec.timeoutNanos();
-        this.attempt = new CallAttempt<>(this, first.nextSlot(silent));
-        writes.forEach(write -> write.call().attemptsAt(attempt.slot()));
+        this.attempt = new CallAttempt<>(this, first.nextChannel(silent));
+        writes.forEach(write -> write.call().attemptsAt(attempt.channel()));
     }
 
     /** @param silent an endpoint to avoid */
@@ -135,8 +135,8 @@ final class BatchAttempt<Q, A> implements CallAttempt.Owner<Q, A> {
     }
 
     @Override
-    public void answered(EndpointChannel slot, A answer) {
-        balancer().answered(slot, answer);
+    public void answered(EndpointChannel channel, A answer) {
+        balancer().answered(channel, answer);
         if (answer instanceof BatchResponse results) {
             writer.answered(results.getNext(), results);
         } else {
@@ -145,13 +145,13 @@ final class BatchAttempt<Q, A> implements CallAttempt.Owner<Q, A> {
     }
 
     @Override
-    public void failed(EndpointChannel slot, RetryPlan.Failed failed) {
+    public void failed(EndpointChannel channel, RetryPlan.Failed failed) {
         AttemptFailure failure = failed.failure();
         // A proxy may refuse a method that it does not know with any code.
         boolean ofProxy = spec.kind() == RetryingCall.Kind.READ
                 && failure.retry() == AttemptFailure.Retry.NEVER
                 && failure.evidence() == AttemptFailure.Evidence.SERVER
                 && !failure.isFromServer();
-        writer.failed(slot, failed, ofProxy || failure.code() == Status.Code.UNIMPLEMENTED);
+        writer.failed(channel, failed, ofProxy || failure.code() == Status.Code.UNIMPLEMENTED);
     }
 }

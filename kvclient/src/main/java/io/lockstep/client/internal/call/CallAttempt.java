@@ -41,27 +41,27 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
         /** Cancels the attempt if the call was cancelled, or the client closed, while it was being sent. */
         void cancelIfUnwanted();
 
-        void answered(EndpointChannel slot, A answer);
+        void answered(EndpointChannel channel, A answer);
 
-        void failed(EndpointChannel slot, RetryPlan.Failed attempt);
+        void failed(EndpointChannel channel, RetryPlan.Failed attempt);
     }
 
     private final Owner<Q, A> call;
-    private final EndpointChannel slot;
-    private final RequestSentTracer mark = new RequestSentTracer();
+    private final EndpointChannel channel;
+    private final RequestSentTracer sentTracer = new RequestSentTracer();
     private @Nullable String token;
     private @Nullable A answer;
 
     /** The gRPC call, once it is sent. Written by the sending thread, read by the cancelling thread. */
     private volatile @Nullable ClientCall<Q, A> sent;
 
-    CallAttempt(Owner<Q, A> call, EndpointChannel slot) {
+    CallAttempt(Owner<Q, A> call, EndpointChannel channel) {
         this.call = call;
-        this.slot = slot;
+        this.channel = channel;
     }
 
-    EndpointChannel slot() {
-        return slot;
+    EndpointChannel channel() {
+        return channel;
     }
 
     void start() {
@@ -76,7 +76,7 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
             }
         } catch (RuntimeException mistake) {
             // An interceptor or a channel has thrown. Fail the attempt, or the call would never end.
-            failed(Status.UNAVAILABLE.withDescription(AttemptFailure.NOT_SENT).withCause(mistake), mark.isSet());
+            failed(Status.UNAVAILABLE.withDescription(AttemptFailure.NOT_SENT).withCause(mistake), sentTracer.isSet());
         }
     }
 
@@ -102,7 +102,7 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
                 start();
             }
         });
-        user.obtain(slot.channel(), headers(null)).whenComplete((status, never) -> ended.complete(status));
+        user.obtain(channel.channel(), headers(null)).whenComplete((status, never) -> ended.complete(status));
     }
 
     private Metadata headers(@Nullable String token) {
@@ -118,8 +118,8 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
         CallOptions options = CallOptions.DEFAULT
                 .withMaxInboundMessageSize(call.spec().maxResponseBytes())
                 .withDeadlineAfter(call.attemptNanos(), TimeUnit.NANOSECONDS)
-                .withStreamTracerFactory(mark);
-        ClientCall<Q, A> own = slot.channel().newCall(call.spec().method(), options);
+                .withStreamTracerFactory(sentTracer);
+        ClientCall<Q, A> own = channel.channel().newCall(call.spec().method(), options);
         own.start(this, headers(token));
         own.request(2);
         own.sendMessage(call.spec().request());
@@ -150,19 +150,19 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
     public void onClose(Status status, Metadata trailers) {
         A message = answer;
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                && mark.hasAnswerBegun()
+                && sentTracer.hasAnswerBegun()
                 && call.spec().kind() != RetryingCall.Kind.WRITE) {
             failed(AttemptFailure.SLOW_ANSWER, true);
         } else if (!status.isOk()) {
-            failed(status, mark.isSet());
+            failed(status, sentTracer.isSet());
         } else if (message == null) {
             failed(Status.INTERNAL.withDescription("the server answered without a message"), true);
         } else {
             if (call.spec().kind() == RetryingCall.Kind.NEAR_READ) {
                 long now = System.nanoTime();
-                slot.latency().answered(mark.nanosUntil(now), StandbyEndpointTracker.header(message), now);
+                channel.latency().answered(sentTracer.nanosUntil(now), StandbyEndpointTracker.header(message), now);
             }
-            call.answered(slot, message);
+            call.answered(channel, message);
         }
     }
 
@@ -174,6 +174,6 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
         TokenAuthenticator user = call.balancer().authenticator();
         String used = token;
         boolean tokenRefused = user != null && used != null && user.dropIfRefused(used, failure.text());
-        call.failed(slot, new RetryPlan.Failed(slot.endpoint(), failure, handedOver, tokenRefused));
+        call.failed(channel, new RetryPlan.Failed(channel.endpoint(), failure, handedOver, tokenRefused));
     }
 }

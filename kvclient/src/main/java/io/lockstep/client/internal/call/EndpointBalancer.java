@@ -35,7 +35,7 @@ public final class EndpointBalancer {
     /** The pause before the client retries a failed stream or background request. */
     public static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    private final List<EndpointChannel> slots;
+    private final List<EndpointChannel> channels;
     private final GrpcChannelFactory channelFactory;
     private final EventLoop eventLoop;
     private final InFlightLimiter limiter;
@@ -67,13 +67,13 @@ public final class EndpointBalancer {
     private final AtomicLong nearReads = new AtomicLong();
 
     public EndpointBalancer(
-            List<EndpointChannel> slots,
+            List<EndpointChannel> channels,
             GrpcChannelFactory channelFactory,
             EventLoop eventLoop,
             CallLimits limits,
             @Nullable TokenAuthenticator authenticator) {
-        this.slots = List.copyOf(slots);
-        this.standbys = new StandbyEndpointTracker(this.slots);
+        this.channels = List.copyOf(channels);
+        this.standbys = new StandbyEndpointTracker(this.channels);
         this.channelFactory = channelFactory;
         this.eventLoop = eventLoop;
         this.limiter = new InFlightLimiter(limits, this);
@@ -85,48 +85,48 @@ public final class EndpointBalancer {
     }
 
     int size() {
-        return slots.size();
+        return channels.size();
     }
 
-    public List<EndpointChannel> slots() {
-        return slots;
+    public List<EndpointChannel> channels() {
+        return channels;
     }
 
-    public StreamHealthCheck healthCheck(EndpointChannel slot) {
-        return heartbeats.computeIfAbsent(slot, own -> new StreamHealthCheck(this, own));
+    public StreamHealthCheck healthCheck(EndpointChannel channel) {
+        return heartbeats.computeIfAbsent(channel, own -> new StreamHealthCheck(this, own));
     }
 
     /**
      * Whether streams move away from a silent member. They don't if there is no other endpoint, or keep-alive is off.
      */
     boolean leavesSilentMembers() {
-        return slots.size() > 1 && channelFactory.keepsAlive();
+        return channels.size() > 1 && channelFactory.keepsAlive();
     }
 
     public EndpointChannel current() {
-        return slots.get(inUse.get());
+        return channels.get(inUse.get());
     }
 
     /** Returns the endpoint in use or, if the call has already tried that endpoint, the next untried one. */
     EndpointChannel current(List<Endpoint> asked) {
         int first = inUse.get();
         if (!asked.isEmpty() && !standbys.isUnknown()) {
-            return slots.get(standbys.best(first, asked, System.nanoTime()));
+            return channels.get(standbys.best(first, asked, System.nanoTime()));
         }
-        for (int step = 0; step < slots.size(); step++) {
-            EndpointChannel slot = slots.get((first + step) % slots.size());
-            if (!asked.contains(slot.endpoint())) {
-                return slot;
+        for (int step = 0; step < channels.size(); step++) {
+            EndpointChannel channel = channels.get((first + step) % channels.size());
+            if (!asked.contains(channel.endpoint())) {
+                return channel;
             }
         }
-        return slots.get(first);
+        return channels.get(first);
     }
 
     /** Returns the {@link EndpointChannel} with the channel to a member, which need not be among the client's endpoints. */
     EndpointChannel of(Endpoint endpoint) {
-        for (EndpointChannel slot : slots) {
-            if (slot.endpoint().equals(endpoint)) {
-                return slot;
+        for (EndpointChannel channel : channels) {
+            if (channel.endpoint().equals(endpoint)) {
+                return channel;
             }
         }
         return others.computeIfAbsent(endpoint, name -> new EndpointChannel(name, channelFactory, List.of()));
@@ -139,7 +139,7 @@ public final class EndpointBalancer {
      * @param asked the endpoints that the call has tried
      */
     public EndpointChannel nearest(List<Endpoint> asked) {
-        if (slots.size() == 1) {
+        if (channels.size() == 1) {
             return current();
         }
         // Start probing the endpoints only at the second read: a command that makes a single call should open no
@@ -151,9 +151,9 @@ public final class EndpointBalancer {
         EndpointChannel before = nearest;
         EndpointChannel kept = before == null ? current() : before;
         EndpointChannel best = kept;
-        int at = slots.indexOf(kept);
-        for (int step = 1; step < slots.size(); step++) {
-            EndpointChannel other = slots.get((at + step) % slots.size());
+        int at = channels.indexOf(kept);
+        for (int step = 1; step < channels.size(); step++) {
+            EndpointChannel other = channels.get((at + step) % channels.size());
             int difference = Integer.compare(rank(other, asked, now), rank(best, asked, now));
             boolean nearer = other.latency().roundTripNanos() < best.latency().roundTripNanos();
             if (difference < 0 || (difference == 0 && nearer)) {
@@ -170,32 +170,32 @@ public final class EndpointBalancer {
     }
 
     /** Ranks an endpoint for a read that goes to the nearest member. The lowest rank wins. */
-    private static int rank(EndpointChannel slot, List<Endpoint> asked, long nowNanos) {
-        int outdated = slot.latency().isOutdated(nowNanos) ? 1 : 0;
-        int unknown = slot.latency().roundTripNanos() == EndpointLatency.UNKNOWN ? 2 : 0;
-        int avoided = slot.latency().isAvoided(nowNanos) ? 4 : 0;
-        return (asked.contains(slot.endpoint()) ? 8 : 0) + avoided + unknown + outdated;
+    private static int rank(EndpointChannel channel, List<Endpoint> asked, long nowNanos) {
+        int outdated = channel.latency().isOutdated(nowNanos) ? 1 : 0;
+        int unknown = channel.latency().roundTripNanos() == EndpointLatency.UNKNOWN ? 2 : 0;
+        int avoided = channel.latency().isAvoided(nowNanos) ? 4 : 0;
+        return (asked.contains(channel.endpoint()) ? 8 : 0) + avoided + unknown + outdated;
     }
 
     private void probe() {
-        for (EndpointChannel slot : slots) {
-            if (!closed && slot.latency().takeProbe(System.nanoTime())) {
-                LatencyProbe.send(slot);
+        for (EndpointChannel channel : channels) {
+            if (!closed && channel.latency().takeProbe(System.nanoTime())) {
+                LatencyProbe.send(channel);
             }
         }
     }
 
     /** Records a failed attempt at this endpoint, and decides whether further calls should go there. */
-    void failed(EndpointChannel slot, AttemptFailure failure, RetryingCall.Kind kind) {
+    void failed(EndpointChannel channel, AttemptFailure failure, RetryingCall.Kind kind) {
         boolean near = kind == RetryingCall.Kind.NEAR_READ;
         boolean another = failure.retry() != AttemptFailure.Retry.NEVER;
         // An unanswered write is not retried, but further calls should still leave a member that hangs.
         if (another ? !near : failure.evidence() == AttemptFailure.Evidence.NO_ANSWER) {
-            failOver(slot, failure.text());
+            failOver(channel, failure.text());
         }
         // A member that refuses writes for lack of a leader still answers stale reads, so stale reads keep using it.
         if (another && (near || failure.evidence() != AttemptFailure.Evidence.SERVER)) {
-            slot.latency().failed(System.nanoTime());
+            channel.latency().failed(System.nanoTime());
         }
         if (failure.text().equals(AttemptFailure.TOO_MANY_REQUESTS)) {
             limiter.onTooMany();
@@ -208,14 +208,14 @@ public final class EndpointBalancer {
      * @param why the server's error text, or null if there is none
      */
     public void failOver(EndpointChannel failed, @Nullable String why) {
-        int index = slots.indexOf(failed);
+        int index = channels.indexOf(failed);
         if (index < 0) {
             return;
         }
         if (why != null && AttemptFailure.isStandbyRefusal(why)) {
             standbys.refused(index, why);
         }
-        int next = (index + 1) % slots.size();
+        int next = (index + 1) % channels.size();
         inUse.compareAndSet(
                 index,
                 standbys.isUnknown() ? next : standbys.best(next, List.of(failed.endpoint()), System.nanoTime()));
@@ -224,11 +224,11 @@ public final class EndpointBalancer {
     /**
      * Records an answer from this endpoint. Calls move away from a standby if an endpoint of the leading site is known.
      */
-    void answered(EndpointChannel slot, Object answer) {
+    void answered(EndpointChannel channel, Object answer) {
         if (standbys.isUnknown() && !StandbyEndpointTracker.isFromStandby(answer)) {
             return;
         }
-        int index = slots.indexOf(slot);
+        int index = channels.indexOf(channel);
         if (index < 0) {
             return;
         }
@@ -237,7 +237,7 @@ public final class EndpointBalancer {
         if (standbys.contains(used)) {
             long now = System.nanoTime();
             int better = standbys.best(used, List.of(), now);
-            if (!standbys.contains(better) && !slots.get(better).latency().isAvoided(now)) {
+            if (!standbys.contains(better) && !channels.get(better).latency().isAvoided(now)) {
                 inUse.compareAndSet(used, better);
             }
         }
@@ -312,13 +312,13 @@ public final class EndpointBalancer {
      *
      * @param then receives the status of the log-in, either at once or on the event loop
      */
-    public void whenLoggedIn(EndpointChannel slot, Consumer<Status> then) {
+    public void whenLoggedIn(EndpointChannel channel, Consumer<Status> then) {
         TokenAuthenticator user = authenticator;
         if (user == null || user.token() != null) {
             then.accept(Status.OK);
         } else {
             var unused =
-                    user.obtain(slot.channel(), new Metadata()).whenComplete((status, never) -> then.accept(status));
+                    user.obtain(channel.channel(), new Metadata()).whenComplete((status, never) -> then.accept(status));
         }
     }
 
@@ -356,9 +356,9 @@ public final class EndpointBalancer {
         closeActions.forEach(Runnable::run);
         limiter.close();
         waiting.forEach(this::attempt);
-        slots.forEach(EndpointChannel::shutdown);
+        channels.forEach(EndpointChannel::shutdown);
         others.values().forEach(EndpointChannel::shutdown);
-        slots.forEach(EndpointChannel::awaitTermination);
+        channels.forEach(EndpointChannel::awaitTermination);
         others.values().forEach(EndpointChannel::awaitTermination);
         limiter.awaitIdle();
         eventLoop.close();

@@ -29,25 +29,26 @@ final class LatencyProbe {
 
     private LatencyProbe() {}
 
-    static void send(EndpointChannel slot) {
-        RequestSentTracer mark = new RequestSentTracer();
+    static void send(EndpointChannel channel) {
+        RequestSentTracer sentTracer = new RequestSentTracer();
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .withStreamTracerFactory(mark);
-        var unused = call(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), new Metadata(), REQUEST)
-                .thenAccept(reply -> measured(slot, mark, reply));
+                .withStreamTracerFactory(sentTracer);
+        var unused = call(() -> channel.channel().newCall(KVGrpc.getRangeMethod(), options), new Metadata(), REQUEST)
+                .thenAccept(reply -> measured(channel, sentTracer, reply));
     }
 
-    private static void measured(EndpointChannel slot, RequestSentTracer mark, Reply<RangeResponse> reply) {
+    private static void measured(EndpointChannel channel, RequestSentTracer sentTracer, Reply<RangeResponse> reply) {
         Status status = reply.status();
         RangeResponse answer = reply.answer();
         long now = System.nanoTime();
-        boolean reached = AttemptFailure.of(status, false, mark.isSet()).evidence() == AttemptFailure.Evidence.SERVER;
+        boolean reached =
+                AttemptFailure.of(status, false, sentTracer.isSet()).evidence() == AttemptFailure.Evidence.SERVER;
         if (status.isOk() || reached) {
             // An error response measures the round trip just as well as a successful one.
-            slot.latency().answered(mark.nanosUntil(now), answer == null ? null : answer.getHeader(), now);
+            channel.latency().answered(sentTracer.nanosUntil(now), answer == null ? null : answer.getHeader(), now);
         } else {
-            slot.latency().failed(now);
+            channel.latency().failed(now);
         }
     }
 

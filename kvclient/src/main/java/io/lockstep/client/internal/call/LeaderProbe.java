@@ -21,19 +21,19 @@ public final class LeaderProbe {
     private LeaderProbe() {}
 
     /** Sends the probe. The future completes on the event loop, and never fails. */
-    public static CompletableFuture<ConnectionState> send(EndpointBalancer balancer, EndpointChannel slot) {
-        RequestSentTracer mark = new RequestSentTracer();
+    public static CompletableFuture<ConnectionState> send(EndpointBalancer balancer, EndpointChannel channel) {
+        RequestSentTracer sentTracer = new RequestSentTracer();
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .withStreamTracerFactory(mark);
+                .withStreamTracerFactory(sentTracer);
         Metadata headers = new Metadata();
         headers.put(CallAttempt.HAS_LEADER, "true");
-        return LatencyProbe.status(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), headers, REQUEST)
+        return LatencyProbe.status(() -> channel.channel().newCall(KVGrpc.getRangeMethod(), options), headers, REQUEST)
                 .thenApply(status -> {
                     balancer.dropsToken(status.getDescription()); // or etcd logs the invalid token at each probe
                     return status.isOk()
                             ? ConnectionState.CONNECTED
-                            : judge(AttemptFailure.of(status, false, mark.isSet()));
+                            : judge(AttemptFailure.of(status, false, sentTracer.isSet()));
                 });
     }
 

@@ -13,11 +13,11 @@ public record PendingOperation<R>(RpcCaller caller, CompletableFuture<R> result)
     public static final String CLOSED = "the client was closed";
 
     public static <R> PendingOperation<R> start(RpcCaller caller) {
-        PendingOperation<R> wait = new PendingOperation<>(caller, new CompletableFuture<>());
-        Runnable closing = () -> wait.fail(Status.Code.CANCELLED, CLOSED);
+        PendingOperation<R> operation = new PendingOperation<>(caller, new CompletableFuture<>());
+        Runnable closing = () -> operation.fail(Status.Code.CANCELLED, CLOSED);
         caller.balancer().register(closing);
-        wait.result.whenComplete((got, failure) -> caller.balancer().unregister(closing));
-        return wait;
+        operation.result.whenComplete((got, failure) -> caller.balancer().unregister(closing));
+        return operation;
     }
 
     /** Runs the task on the event loop after this time, unless the operation has ended. */

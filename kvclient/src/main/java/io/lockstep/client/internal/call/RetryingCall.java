@@ -186,8 +186,8 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
     /** Returns the endpoint of the latest attempt, or the endpoint that the first attempt would use. */
     private Endpoint lastAsked() {
         EndpointChannel last = asked;
-        EndpointChannel slot = last != null ? last : only != null ? only : balancer.current();
-        return slot.endpoint();
+        EndpointChannel channel = last != null ? last : only != null ? only : balancer.current();
+        return channel.endpoint();
     }
 
     @Override
@@ -273,7 +273,7 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
     }
 
     /** Returns the endpoint for the next attempt of this call's batch. */
-    EndpointChannel nextSlot(@Nullable Endpoint avoided) {
+    EndpointChannel nextChannel(@Nullable Endpoint avoided) {
         return balancer.current(
                 avoided == null
                         ? plan.asked()
@@ -281,8 +281,8 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
                                 .toList());
     }
 
-    void attemptsAt(EndpointChannel slot) {
-        asked = slot;
+    void attemptsAt(EndpointChannel channel) {
+        asked = channel;
         attempts = plan.attempts() + 1;
     }
 
@@ -291,11 +291,11 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
         if (result.isDone()) {
             return;
         }
-        EndpointChannel slot = only != null
+        EndpointChannel channel = only != null
                 ? only
                 : spec.kind() == Kind.NEAR_READ ? balancer.nearest(plan.asked()) : balancer.current(plan.asked());
-        CallAttempt<Q, A> next = new CallAttempt<>(this, slot);
-        attemptsAt(slot);
+        CallAttempt<Q, A> next = new CallAttempt<>(this, channel);
+        attemptsAt(channel);
         latest = next;
         next.start();
     }
@@ -320,18 +320,18 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
     }
 
     @Override
-    public void answered(EndpointChannel slot, A answer) {
+    public void answered(EndpointChannel channel, A answer) {
         balancer.limiter().onAnswer();
-        balancer.answered(slot, answer);
+        balancer.answered(channel, answer);
         result.complete(answer);
     }
 
     @Override
-    public void failed(EndpointChannel slot, RetryPlan.Failed attempt) {
+    public void failed(EndpointChannel channel, RetryPlan.Failed attempt) {
         if (result.isDone()) {
             return; // The caller has cancelled the call, so the member does not count as failed.
         }
-        balancer.failed(slot, attempt.failure(), spec.kind());
+        balancer.failed(channel, attempt.failure(), spec.kind());
         long pauseNanos = pauseAfter(attempt);
         if (pauseNanos >= 0) {
             // Schedule the retry even if the pause is zero, so that the stack does not grow.

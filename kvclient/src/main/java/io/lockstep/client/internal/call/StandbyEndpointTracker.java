@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class StandbyEndpointTracker {
     private static final long LEADS = -1;
 
-    private final List<EndpointChannel> slots;
+    private final List<EndpointChannel> channels;
     /**
      * For each endpoint: the sequence number of the answer that showed it to be a standby, or 0 if nothing is known, or
      * {@link #LEADS}.
@@ -33,9 +33,9 @@ final class StandbyEndpointTracker {
 
     private final AtomicLong answers = new AtomicLong();
 
-    StandbyEndpointTracker(List<EndpointChannel> slots) {
-        this.slots = slots;
-        this.shown = new AtomicLongArray(slots.size());
+    StandbyEndpointTracker(List<EndpointChannel> channels) {
+        this.channels = channels;
+        this.shown = new AtomicLongArray(channels.size());
     }
 
     /** Whether no endpoint has ever answered as a standby. */
@@ -56,8 +56,8 @@ final class StandbyEndpointTracker {
         shown.set(slot, answers.incrementAndGet());
         Set<String> words = Set.copyOf(
                 List.of(text.replace("http://", "").replace("https://", "").split("[\\s,]+")));
-        for (int other = 0; other < slots.size(); other++) {
-            if (other != slot && words.contains(slots.get(other).endpoint().toString())) {
+        for (int other = 0; other < channels.size(); other++) {
+            if (other != slot && words.contains(channels.get(other).endpoint().toString())) {
                 shown.set(other, LEADS);
             }
         }
@@ -103,8 +103,8 @@ final class StandbyEndpointTracker {
      */
     int best(int first, List<Endpoint> asked, long nowNanos) {
         int best = first;
-        for (int step = 1; step < slots.size(); step++) {
-            int other = (first + step) % slots.size();
+        for (int step = 1; step < channels.size(); step++) {
+            int other = (first + step) % channels.size();
             int difference = Integer.compare(rank(other, asked, nowNanos), rank(best, asked, nowNanos));
             if (difference < 0 || (difference == 0 && shown.get(other) < shown.get(best))) {
                 best = other;
@@ -115,7 +115,7 @@ final class StandbyEndpointTracker {
 
     /** Ranks an endpoint. The lowest rank wins. */
     private int rank(int slot, List<Endpoint> asked, long nowNanos) {
-        int left = slots.get(slot).latency().isAvoided(nowNanos) ? 1 : 0;
-        return (asked.contains(slots.get(slot).endpoint()) ? 2 : 0) + left;
+        int left = channels.get(slot).latency().isAvoided(nowNanos) ? 1 : 0;
+        return (asked.contains(channels.get(slot).endpoint()) ? 2 : 0) + left;
     }
 }

@@ -35,14 +35,14 @@ public final class StreamHealthCheck {
             .build();
 
     private final EndpointBalancer balancer;
-    private final EndpointChannel slot;
+    private final EndpointChannel channel;
     private final Set<Runnable> streams = new HashSet<>();
     private boolean running;
     private boolean activitySeen;
 
-    StreamHealthCheck(EndpointBalancer balancer, EndpointChannel slot) {
+    StreamHealthCheck(EndpointBalancer balancer, EndpointChannel channel) {
         this.balancer = balancer;
-        this.slot = slot;
+        this.channel = channel;
     }
 
     /**
@@ -97,7 +97,9 @@ public final class StreamHealthCheck {
         }
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         var unused = LatencyProbe.status(
-                        () -> slot.channel().newCall(HEALTH_CHECK, options), new Metadata(), Empty.getDefaultInstance())
+                        () -> channel.channel().newCall(HEALTH_CHECK, options),
+                        new Metadata(),
+                        Empty.getDefaultInstance())
                 .thenAccept(status -> {
                     beatLater();
                     abandoned(status).forEach(Runnable::run);

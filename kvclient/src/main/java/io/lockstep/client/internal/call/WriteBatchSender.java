@@ -92,13 +92,13 @@ final class WriteBatchSender {
     }
 
     /** @param unsupported whether the endpoint can't serve numbered writes */
-    void failed(EndpointChannel slot, RetryPlan.Failed attempt, boolean unsupported) {
+    void failed(EndpointChannel channel, RetryPlan.Failed attempt, boolean unsupported) {
         AttemptFailure failure = attempt.failure();
         List<NumberedWrite> affected;
         boolean inDoubt;
         synchronized (this) {
             inFlight = null;
-            silent = failure.code() == Status.Code.DEADLINE_EXCEEDED ? slot.endpoint() : silent;
+            silent = failure.code() == Status.Code.DEADLINE_EXCEEDED ? channel.endpoint() : silent;
             if (failure.effect() == AttemptFailure.Effect.UNKNOWN) {
                 sequence.markInDoubt();
             }
@@ -114,7 +114,7 @@ final class WriteBatchSender {
         }
         RetryPlan.Failed reported = inDoubt ? attempt.with(failure.inDoubt()) : attempt;
         if (!affected.isEmpty()) {
-            balancer.failed(slot, reported.failure(), RetryingCall.Kind.WRITE);
+            balancer.failed(channel, reported.failure(), RetryingCall.Kind.WRITE);
         }
         pause(affected.stream()
                 .mapToLong(write -> write.call().pauseAfter(reported))

@@ -103,14 +103,14 @@ public final class KeyHistoryReader {
                 .setWithStamps(true)
                 .build();
         Duration maxSilence = SEARCH_TIME.plus(Comparators.min(caller.timeout(), Duration.ofDays(1)));
-        try (WatchResponseQueue answers = new WatchResponseQueue();
-                ResumableWatch watch = backend.watch(request, answers)) {
+        try (WatchResponseQueue responses = new WatchResponseQueue();
+                ResumableWatch watch = backend.watch(request, responses)) {
             watch.needsOnlyUpTo(newest);
             long heardNanos = System.nanoTime();
             while (System.nanoTime() - heardNanos < maxSilence.toNanos()) {
                 wanted.run();
                 WatchResponse answer =
-                        answers.poll(Duration.ofMillis(ASK_EVERY_MILLIS)).orElse(null);
+                        responses.poll(Duration.ofMillis(ASK_EVERY_MILLIS)).orElse(null);
                 if (answer == null) {
                     watch.askProgress();
                 } else if (answer.getCanceled() && answer.getCompactRevision() == 0) {

@@ -46,10 +46,10 @@ final class RangeChunkStream extends ClientCall.Listener<RangeStreamResponse> im
         this.timeout = timeout;
     }
 
-    void start(EndpointChannel slot, RangeRequest request) {
+    void start(EndpointChannel channel, RangeRequest request) {
         try {
             ClientCall<RangeRequest, RangeStreamResponse> own =
-                    slot.channel().newCall(KVGrpc.getRangeStreamMethod(), OPTIONS);
+                    channel.channel().newCall(KVGrpc.getRangeStreamMethod(), OPTIONS);
             own.start(this, new Metadata());
             own.request(CHUNKS_AHEAD);
             own.sendMessage(request);

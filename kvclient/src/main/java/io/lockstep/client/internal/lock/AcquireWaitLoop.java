@@ -45,7 +45,7 @@ public final class AcquireWaitLoop<R> {
     private final AcquireRule rule;
     private final Function<AcquireRule.QueueState, R> won;
     private final BooleanSupplier isPossible;
-    private final PendingOperation<R> wait;
+    private final PendingOperation<R> operation;
     private final KeyChangeWait changeWait;
 
     /** Written by the caller's thread before the first read, and read on the event loop, as is {@code withdraw}. */
@@ -68,9 +68,9 @@ public final class AcquireWaitLoop<R> {
         this.rule = rule;
         this.isPossible = isPossible;
         this.won = won;
-        this.wait = PendingOperation.start(caller);
+        this.operation = PendingOperation.start(caller);
         this.changeWait = new KeyChangeWait(caller);
-        wait.result().whenComplete((got, failure) -> changeWait.end());
+        operation.result().whenComplete((got, failure) -> changeWait.end());
     }
 
     /** Starts the timeout, and returns the future that completes on the event loop when the turn comes. */
@@ -79,9 +79,9 @@ public final class AcquireWaitLoop<R> {
         if (timeout.isZero()) {
             timeIsUp();
         } else {
-            wait.after(timeout.toNanos(), this::timeIsUp);
+            operation.after(timeout.toNanos(), this::timeIsUp);
         }
-        return wait.result();
+        return operation.result();
     }
 
     /**
@@ -94,26 +94,26 @@ public final class AcquireWaitLoop<R> {
     }
 
     private void timeIsUp() {
-        wait.after(caller.timeout().toNanos(), () -> wait.failUnanswered(steps.lastFailure()));
+        operation.after(caller.timeout().toNanos(), () -> operation.failUnanswered(steps.lastFailure()));
         changeWait.end();
     }
 
     /** Ends the wait, if the turn has not come yet. */
     void end(String why) {
-        wait.fail(Status.Code.CANCELLED, why);
+        operation.fail(Status.Code.CANCELLED, why);
     }
 
     void fail(@Nullable Throwable failure) {
-        wait.result().completeExceptionally(failure);
+        operation.result().completeExceptionally(failure);
     }
 
     boolean isDone() {
-        return wait.isDone();
+        return operation.isDone();
     }
 
     /** Whether a failed request should be retried. */
     boolean isWanted() {
-        return !wait.isDone() && isPossible.getAsBoolean();
+        return !operation.isDone() && isPossible.getAsBoolean();
     }
 
     /**
@@ -122,7 +122,7 @@ public final class AcquireWaitLoop<R> {
      * @param conditions comparisons that are true while this participant is still in the queue
      */
     public void readQueue(long created, Compare... conditions) {
-        if (wait.isDone()) {
+        if (operation.isDone()) {
             return;
         }
         Txn question = Txn.when(conditions).then(rule.queueReads(created).toArray(Op[]::new));
@@ -152,9 +152,9 @@ public final class AcquireWaitLoop<R> {
         AcquireRule.Verdict verdict = rule.decide(created, queueState);
         boolean givesUp = changeWait.hasEnded() && !(verdict instanceof AcquireRule.Change);
         if (verdict instanceof AcquireRule.Acquired) {
-            wait.result().complete(won.apply(queueState));
+            operation.result().complete(won.apply(queueState));
         } else if (verdict instanceof AcquireRule.Refuse refusal) {
-            withdraw.get().thenRun(() -> wait.fail(Status.Code.FAILED_PRECONDITION, refusal.why()));
+            withdraw.get().thenRun(() -> operation.fail(Status.Code.FAILED_PRECONDITION, refusal.why()));
         } else if (verdict instanceof AcquireRule.ScanAllWaiters || (givesUp && queueState.hasMore())) {
             scanAllWaiters(queueState, created, conditions); // before giving up, to name the holder
         } else if (givesUp) {
@@ -222,6 +222,7 @@ public final class AcquireWaitLoop<R> {
     }
 
     private void await(WatchCreateRequest.Builder request, Predicate<Event> matters, Runnable again) {
-        changeWait.until(request.build(), matters, again, reason -> wait.fail(Status.Code.FAILED_PRECONDITION, reason));
+        changeWait.until(
+                request.build(), matters, again, reason -> operation.fail(Status.Code.FAILED_PRECONDITION, reason));
     }
 }

@@ -29,7 +29,7 @@ public final class ElectionCandidate {
     private @Nullable CompletableFuture<Void> run;
 
     private CompletableFuture<?> campaign = CompletableFuture.completedFuture(null);
-    private @Nullable LockQueueEntry place;
+    private @Nullable LockQueueEntry entry;
     private @Nullable String reported;
     private long stops;
 
@@ -66,7 +66,7 @@ public final class ElectionCandidate {
         synchronized (this) {
             stopped = run;
             unwanted = campaign;
-            held = place;
+            held = entry;
             run = null;
             notified = change(null);
             stops++;
@@ -140,8 +140,8 @@ public final class ElectionCandidate {
      * leadership changed, otherwise none.
      */
     private synchronized List<LeadershipChangeNotifier> change(@Nullable LockQueueEntry now) {
-        boolean changes = (place == null) != (now == null);
-        place = now;
+        boolean changes = (entry == null) != (now == null);
+        entry = now;
         return changes ? List.copyOf(listeners) : List.of();
     }
 
@@ -168,7 +168,7 @@ public final class ElectionCandidate {
 
     /** Returns the queue entry that holds the leadership, or null if this candidate is not the leader. */
     public synchronized @Nullable LockQueueEntry leading() {
-        return place != null && place.isHeld() ? place : null;
+        return entry != null && entry.isHeld() ? entry : null;
     }
 
     public synchronized boolean await(Duration timeout) throws InterruptedException {
@@ -188,7 +188,7 @@ public final class ElectionCandidate {
         LeadershipChangeNotifier added = new LeadershipChangeNotifier(caller.listenerExecutor(), listener);
         synchronized (this) {
             listeners.add(added);
-            if (place == null) {
+            if (entry == null) {
                 return;
             }
         }

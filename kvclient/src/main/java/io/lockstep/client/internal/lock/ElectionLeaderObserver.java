@@ -105,7 +105,7 @@ public final class ElectionLeaderObserver {
         private final Consumer<Optional<io.lockstep.client.KeyValue>> listener;
         private final Consumer<ClientException> ended;
         private final KeyChangeWait changeWait = new KeyChangeWait(caller);
-        private final PendingOperation<Void> wait = PendingOperation.start(caller);
+        private final PendingOperation<Void> operation = PendingOperation.start(caller);
 
         /** The state that the listener saw last. Successive listener threads write and read it. */
         private volatile @Nullable Seen shown;
@@ -113,15 +113,15 @@ public final class ElectionLeaderObserver {
         Following(Consumer<Optional<io.lockstep.client.KeyValue>> listener, Consumer<ClientException> ended) {
             this.listener = listener;
             this.ended = ended;
-            wait.result().whenComplete((done, failure) -> changeWait.end());
+            operation.result().whenComplete((done, failure) -> changeWait.end());
         }
 
         void close() {
-            wait.result().complete(null);
+            operation.result().complete(null);
         }
 
         void look() {
-            if (wait.isDone()) {
+            if (operation.isDone()) {
                 return;
             }
             read().whenComplete((seen, failure) -> {
@@ -140,7 +140,7 @@ public final class ElectionLeaderObserver {
         }
 
         private void end(ClientException failure) {
-            if (wait.result().complete(null)) {
+            if (operation.result().complete(null)) {
                 caller.listenerExecutor().execute(() -> ended.accept(failure));
             }
         }
@@ -149,7 +149,7 @@ public final class ElectionLeaderObserver {
             Seen before = shown;
             shown = seen;
             try {
-                if (!wait.isDone() && (before == null || !Objects.equals(before.leader(), seen.leader()))) {
+                if (!operation.isDone() && (before == null || !Objects.equals(before.leader(), seen.leader()))) {
                     listener.accept(show(seen));
                 }
             } catch (RuntimeException mistake) {

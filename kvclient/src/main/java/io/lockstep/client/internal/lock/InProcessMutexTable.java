@@ -36,22 +36,22 @@ public final class InProcessMutexTable {
         private int users;
 
         /** Written by the thread that holds the gate, read by threads that have given up waiting. */
-        private volatile @Nullable LockQueueEntry place;
+        private volatile @Nullable LockQueueEntry entry;
 
         private Gate(ByteString name) {
             this.name = name;
         }
 
         public void hold(LockQueueEntry won) {
-            place = won;
+            entry = won;
         }
 
         public boolean hasPlace() {
-            return place != null;
+            return entry != null;
         }
 
-        public LockQueueEntry place() {
-            return Objects.requireNonNull(place);
+        public LockQueueEntry entry() {
+            return Objects.requireNonNull(entry);
         }
 
         public void reenter() {
@@ -68,7 +68,7 @@ public final class InProcessMutexTable {
                 reentries--;
                 return;
             }
-            place = null;
+            entry = null;
             owner = null;
             turn.release();
             forget();
@@ -99,8 +99,8 @@ public final class InProcessMutexTable {
     /** Whether some thread of this client holds the lock in the cluster. */
     public boolean isHeld(ByteString name) {
         Gate gate = byName.get(name);
-        LockQueueEntry place = gate == null ? null : gate.place;
-        return place != null && place.isHeld();
+        LockQueueEntry entry = gate == null ? null : gate.entry;
+        return entry != null && entry.isHeld();
     }
 
     /**

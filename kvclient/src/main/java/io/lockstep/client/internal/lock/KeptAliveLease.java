@@ -21,8 +21,8 @@ public final class KeptAliveLease {
     private final RpcCaller caller;
     private final LeaseKeepAliveLoop keepAliveLoop;
     private final LossSignal loss;
-    private final HolderKeyPoller checks;
-    private final LeaseWaiterRegistry places = new LeaseWaiterRegistry();
+    private final HolderKeyPoller keyPoller;
+    private final LeaseWaiterRegistry waiters = new LeaseWaiterRegistry();
 
     /** When the next renewal is due. Guarded by the {@link LeaseKeepAliveLoop}'s lock, as is {@code askedNanos}. */
     long dueNanos;
@@ -36,7 +36,7 @@ public final class KeptAliveLease {
     private volatile boolean closed;
 
     /** Written when the lease is granted and then by the {@link LeaseKeepAliveLoop}; read on the event loop. */
-    private volatile LastSeenClusterRevision history = new LastSeenClusterRevision(0, 0);
+    private volatile LastSeenClusterRevision lastSeen = new LastSeenClusterRevision(0, 0);
 
     /**
      * Whether a restore or a promotion of the cluster ends the lease. Set by {@link ManagedLease} before the lease is
@@ -50,7 +50,7 @@ public final class KeptAliveLease {
         this.caller = caller;
         this.keepAliveLoop = keepAliveLoop;
         this.loss = new LossSignal(caller.listenerExecutor());
-        this.checks = new HolderKeyPoller(caller, this);
+        this.keyPoller = new HolderKeyPoller(caller, this);
         this.aliveUntilNanos = askedNanos + ttl.toNanos();
         this.dueNanos = askedNanos + renewalNanos();
     }
@@ -61,35 +61,35 @@ public final class KeptAliveLease {
      */
     public static CompletableFuture<KeptAliveLease> open(
             RpcCaller caller, LeaseKeepAliveLoop keepAliveLoop, Duration ttl) {
-        PendingOperation<KeptAliveLease> wait = PendingOperation.start(caller);
+        PendingOperation<KeptAliveLease> operation = PendingOperation.start(caller);
         if (keepAliveLoop.isClosed()) {
-            wait.fail(Status.Code.CANCELLED, PendingOperation.CLOSED);
+            operation.fail(Status.Code.CANCELLED, PendingOperation.CLOSED);
         } else {
-            grant(wait, keepAliveLoop, DurationClamp.bounded(ttl), caller.timeout());
+            grant(operation, keepAliveLoop, DurationClamp.bounded(ttl), caller.timeout());
         }
-        return wait.result();
+        return operation.result();
     }
 
     private static void grant(
-            PendingOperation<KeptAliveLease> wait, LeaseKeepAliveLoop keepAliveLoop, Duration ttl, Duration left) {
+            PendingOperation<KeptAliveLease> operation, LeaseKeepAliveLoop keepAliveLoop, Duration ttl, Duration left) {
         long askedNanos = System.nanoTime();
-        RpcCaller caller = wait.caller();
+        RpcCaller caller = operation.caller();
         new LeaseCalls(caller.withTimeout(left)).grant(ttl.toSeconds(), 0).whenComplete((granted, failure) -> {
             Duration afterPause = left.minusNanos(System.nanoTime() - askedNanos + EndpointBalancer.PAUSE_NANOS);
             if (granted != null) {
                 Duration got = Duration.ofSeconds(granted.getTTL());
                 KeptAliveLease lease = new KeptAliveLease(granted.getID(), got, askedNanos, caller, keepAliveLoop);
-                lease.history = LastSeenClusterRevision.of(granted.getHeader());
+                lease.lastSeen = LastSeenClusterRevision.of(granted.getHeader());
                 keepAliveLoop.keep(lease);
-                if (!wait.result().complete(lease)) {
+                if (!operation.result().complete(lease)) {
                     var unused = lease.revoke();
                 }
             } else if (!(failure instanceof UnknownOutcome unknown)) {
-                wait.result().completeExceptionally(failure);
+                operation.result().completeExceptionally(failure);
             } else if (afterPause.toNanos() > 0 && new IdempotentTxnRetrier(caller).isTransient(unknown)) {
-                wait.after(EndpointBalancer.PAUSE_NANOS, () -> grant(wait, keepAliveLoop, ttl, afterPause));
+                operation.after(EndpointBalancer.PAUSE_NANOS, () -> grant(operation, keepAliveLoop, ttl, afterPause));
             } else {
-                wait.fail(unknown.code(), String.valueOf(unknown.getMessage()));
+                operation.fail(unknown.code(), String.valueOf(unknown.getMessage()));
             }
         });
     }
@@ -128,7 +128,7 @@ public final class KeptAliveLease {
         if (ended) {
             return CompletableFuture.completedFuture(null);
         }
-        places.end("its lease was closed");
+        waiters.end("its lease was closed");
         return new LeaseCalls(caller).revoke(id);
     }
 
@@ -154,22 +154,22 @@ public final class KeptAliveLease {
      */
     boolean continuesAt(ResponseHeader header) {
         return !endsWithHistory
-                || history.continuesIn(
+                || lastSeen.continuesIn(
                         LastSeenClusterRevision.of(header), caller.balancer().knowsStandbys());
     }
 
     void renewed(long sinceNanos, ResponseHeader header) {
-        history = LastSeenClusterRevision.of(header);
+        lastSeen = LastSeenClusterRevision.of(header);
         aliveUntilNanos = sinceNanos + ttl.toNanos();
     }
 
     /** Returns this lease's entries in the queues of locks and elections. */
-    LeaseWaiterRegistry places() {
-        return places;
+    LeaseWaiterRegistry waiters() {
+        return waiters;
     }
 
-    HolderKeyPoller checks() {
-        return checks;
+    HolderKeyPoller keyPoller() {
+        return keyPoller;
     }
 
     /** Marks the lease as dead, because the cluster does not know it. The caller must call {@link #lose} next. */
@@ -182,6 +182,6 @@ public final class KeptAliveLease {
         if (!closed) {
             loss.fire();
         }
-        places.end("its lease was lost");
+        waiters.end("its lease was lost");
     }
 }

@@ -134,10 +134,10 @@ public final class LeaseKeepAliveLoop {
         }
         if (!balancer.isLoggedIn()) {
             // The client has no token yet. Log in now, and send the renewals at the next tick.
-            EndpointChannel slot = balancer.current();
-            balancer.whenLoggedIn(slot, status -> {
+            EndpointChannel channel = balancer.current();
+            balancer.whenLoggedIn(channel, status -> {
                 if (!status.isOk()) {
-                    balancer.failOver(slot, null);
+                    balancer.failOver(channel, null);
                 }
             });
             return;
@@ -171,7 +171,7 @@ public final class LeaseKeepAliveLoop {
             return;
         }
         end(failed);
-        balancer.failOver(failed.slot, why);
+        balancer.failOver(failed.channel, why);
         for (KeptAliveLease lease : leases.values()) {
             if (lease.askedNanos != 0) {
                 lease.askedNanos = 0;
@@ -210,12 +210,12 @@ public final class LeaseKeepAliveLoop {
     }
 
     private final class Stream extends ClientCall.Listener<LeaseKeepAliveResponse> {
-        private final EndpointChannel slot;
+        private final EndpointChannel channel;
         private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
 
-        Stream(EndpointChannel slot) {
-            this.slot = slot;
-            this.call = slot.channel().newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
+        Stream(EndpointChannel channel) {
+            this.channel = channel;
+            this.call = channel.channel().newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
         }
 
         void start() {

@@ -29,7 +29,7 @@ final class LeaseWaiterRegistry {
 
     private static final class SameKey {
         private @Nullable Owned owned;
-        private final Set<LockQueueEntry> places = new HashSet<>();
+        private final Set<LockQueueEntry> entries = new HashSet<>();
         private CompletableFuture<Void> deleted = CompletableFuture.completedFuture(null);
     }
 
@@ -43,27 +43,27 @@ final class LeaseWaiterRegistry {
      *
      * @param wanted the preferred key, which is changed only if another owner has it
      */
-    synchronized CompletableFuture<Void> admit(LockQueueEntry place, WaiterKey wanted) {
+    synchronized CompletableFuture<Void> admit(LockQueueEntry entry, WaiterKey wanted) {
         Object owner = wanted.owner();
         if (owner == null) {
-            return enter(place);
+            return enter(entry);
         }
         Owned owned = new Owned(wanted.key(), owner);
-        place.assign(wanted.withKey(byOwner.computeIfAbsent(owned, first -> unused(wanted.key()))));
-        byKey.computeIfAbsent(place.key(), key -> new SameKey()).owned = owned;
-        return enter(place);
+        entry.assign(wanted.withKey(byOwner.computeIfAbsent(owned, first -> unused(wanted.key()))));
+        byKey.computeIfAbsent(entry.key(), key -> new SameKey()).owned = owned;
+        return enter(entry);
     }
 
     private ByteString unused(ByteString plainKey) {
         SameKey same = byKey.get(plainKey);
-        boolean isFree = same == null || same.places.isEmpty();
+        boolean isFree = same == null || same.entries.isEmpty();
         return isFree ? plainKey : plainKey.concat(ByteString.copyFromUtf8("-" + nextNumber()));
     }
 
     /** Like {@link #admit}, but keeps the key that the entry already has. */
-    synchronized CompletableFuture<Void> enter(LockQueueEntry place) {
-        SameKey same = byKey.computeIfAbsent(place.key(), key -> new SameKey());
-        same.places.add(place);
+    synchronized CompletableFuture<Void> enter(LockQueueEntry entry) {
+        SameKey same = byKey.computeIfAbsent(entry.key(), key -> new SameKey());
+        same.entries.add(entry);
         return same.deleted;
     }
 
@@ -71,12 +71,12 @@ final class LeaseWaiterRegistry {
      * Releases the entry. The future completes when the key is deleted, or at once if other entries still need the key
      * or this entry was already released.
      */
-    CompletableFuture<Void> leave(LockQueueEntry place, Supplier<CompletableFuture<Void>> delete) {
+    CompletableFuture<Void> leave(LockQueueEntry entry, Supplier<CompletableFuture<Void>> delete) {
         CompletableFuture<Void> deleted = new CompletableFuture<>();
         CompletableFuture<Void> before;
         synchronized (this) {
-            SameKey same = byKey.get(place.key());
-            if (same == null || !same.places.remove(place) || !same.places.isEmpty()) {
+            SameKey same = byKey.get(entry.key());
+            if (same == null || !same.entries.remove(entry) || !same.entries.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
             byOwner.remove(same.owned);
@@ -85,7 +85,7 @@ final class LeaseWaiterRegistry {
             same.deleted = deleted;
         }
         before.thenCompose(free -> delete.get()).whenComplete((done, failure) -> {
-            forget(place.key(), deleted);
+            forget(entry.key(), deleted);
             deleted.complete(null);
         });
         return deleted;
@@ -93,7 +93,7 @@ final class LeaseWaiterRegistry {
 
     private synchronized void forget(ByteString key, CompletableFuture<Void> deleted) {
         SameKey same = byKey.get(key);
-        if (same != null && same.places.isEmpty() && same.deleted == deleted) {
+        if (same != null && same.entries.isEmpty() && same.deleted == deleted) {
             byKey.remove(key);
         }
     }
@@ -102,8 +102,8 @@ final class LeaseWaiterRegistry {
     void end(String why) {
         List<LockQueueEntry> all;
         synchronized (this) {
-            all = byKey.values().stream().flatMap(same -> same.places.stream()).toList();
+            all = byKey.values().stream().flatMap(same -> same.entries.stream()).toList();
         }
-        all.forEach(place -> place.end(why));
+        all.forEach(entry -> entry.end(why));
     }
 }

@@ -119,7 +119,7 @@ public final class LockQueueEntry {
      * cancelled, the entry is released.
      */
     public CompletableFuture<LockQueueEntry> take(Duration timeout) {
-        CompletableFuture<Void> admitted = lease.places().admit(this, own);
+        CompletableFuture<Void> admitted = lease.waiters().admit(this, own);
         CompletableFuture<LockQueueEntry> result = wait.limitedTo(timeout, this::leave);
         result.whenComplete((got, failure) -> {
             if (failure != null) {
@@ -137,7 +137,7 @@ public final class LockQueueEntry {
 
     /** Starts the periodic check that the holder's key still exists, and returns this entry. */
     public LockQueueEntry guard() {
-        lease.checks().add(this);
+        lease.keyPoller().add(this);
         return this;
     }
 
@@ -198,8 +198,8 @@ public final class LockQueueEntry {
      */
     public CompletableFuture<Void> leave() {
         left = true;
-        lease.checks().remove(this);
-        return queued.thenCompose(decided -> lease.places().leave(this, this::delete));
+        lease.keyPoller().remove(this);
+        return queued.thenCompose(decided -> lease.waiters().leave(this, this::delete));
     }
 
     private void enqueue() {
@@ -341,7 +341,7 @@ public final class LockQueueEntry {
 
     private void sweep() {
         if (own.tombstone() == null) {
-            lease.places().enter(this).thenRun(this::leave);
+            lease.waiters().enter(this).thenRun(this::leave);
         } else {
             var unused = steps.run(Txn.of(Op.delete(own.tombstone())), lease::isAlive);
         }

@@ -26,7 +26,7 @@ public record ManagedLockAcquisition(RpcCaller caller, ManagedLease leases, Byte
     public CompletableFuture<LockQueueEntry> start(Duration timeout) {
         Attempts attempts = new Attempts(this, DurationClamp.nanos(timeout));
         attempts.next();
-        return attempts.wait.result();
+        return attempts.operation.result();
     }
 
     /**
@@ -37,7 +37,7 @@ public record ManagedLockAcquisition(RpcCaller caller, ManagedLease leases, Byte
         private final ManagedLockAcquisition acquisition;
         private final RpcCaller caller;
         private final long endNanos;
-        private final PendingOperation<LockQueueEntry> wait;
+        private final PendingOperation<LockQueueEntry> operation;
         private volatile CompletableFuture<?> entering = CompletableFuture.completedFuture(null);
         private volatile @Nullable Throwable last;
 
@@ -45,19 +45,19 @@ public record ManagedLockAcquisition(RpcCaller caller, ManagedLease leases, Byte
             this.acquisition = acquisition;
             this.caller = acquisition.caller;
             this.endNanos = System.nanoTime() + timeoutNanos;
-            this.wait = PendingOperation.start(caller);
-            wait.after(timeoutNanos + caller.timeout().toNanos(), () -> wait.failUnanswered(last));
-            wait.result().whenComplete((won, failure) -> entering.cancel(false));
+            this.operation = PendingOperation.start(caller);
+            operation.after(timeoutNanos + caller.timeout().toNanos(), () -> operation.failUnanswered(last));
+            operation.result().whenComplete((won, failure) -> entering.cancel(false));
         }
 
         void next() {
-            if (wait.isDone()) {
+            if (operation.isDone()) {
                 return;
             }
             acquisition.leases.get().whenComplete((lease, failure) -> {
                 if (lease == null) {
                     failed(failure, false);
-                } else if (!wait.isDone()) {
+                } else if (!operation.isDone()) {
                     enter(lease);
                 }
             });
@@ -68,14 +68,14 @@ public record ManagedLockAcquisition(RpcCaller caller, ManagedLease leases, Byte
                             acquisition.name, lease, acquisition.value, new Object())
                     .enter(caller, Duration.ofNanos(endNanos - System.nanoTime()));
             entering = turn;
-            if (wait.isDone()) {
+            if (operation.isDone()) {
                 turn.cancel(false);
             }
-            turn.whenComplete((place, failure) -> {
-                if (place == null) {
+            turn.whenComplete((entry, failure) -> {
+                if (entry == null) {
                     failed(failure, !lease.isAlive());
-                } else if (!place.isHeld() || !wait.result().complete(place.guard())) {
-                    var unused = place.leave();
+                } else if (!entry.isHeld() || !operation.result().complete(entry.guard())) {
+                    var unused = entry.leave();
                     caller.balancer().restart(this::next);
                 }
             });
@@ -83,7 +83,7 @@ public record ManagedLockAcquisition(RpcCaller caller, ManagedLease leases, Byte
 
         private void failed(Throwable failure, boolean leaseEnded) {
             if (failure instanceof Busy || !(leaseEnded || new IdempotentTxnRetrier(caller).isTransient(failure))) {
-                wait.result().completeExceptionally(failure);
+                operation.result().completeExceptionally(failure);
             } else {
                 last = failure;
                 caller.balancer().restart(this::next);

@@ -28,7 +28,7 @@ public record WaiterKey(
 
     /** Returns a unique queue key, so that several threads can queue separately under one lease. */
     static WaiterKey unique(WaiterKeyLayout layout, WaiterKeyLayout.Kind kind, KeptAliveLease lease, ByteString value) {
-        String id = WaiterKeyLayout.id(lease.id()) + "-" + lease.places().nextNumber();
+        String id = WaiterKeyLayout.id(lease.id()) + "-" + lease.waiters().nextNumber();
         return new WaiterKey(layout.below(kind.segment() + "/" + id), value, layout.below("gone/" + id), null);
     }
 

@@ -28,7 +28,7 @@ final class CounterCasLoop {
     private final RpcCaller caller;
     private final CounterAddBatcher.BatchKey batchKey;
     private final CounterAddBatcher.CounterLocation location;
-    private final CounterAddBatcher additions;
+    private final CounterAddBatcher addBatcher;
 
     /** The additions of the next or current transaction. Only one thread at a time uses the fields of this class. */
     private final List<CounterAddBatcher.Addition> batch = new ArrayList<>();
@@ -38,12 +38,12 @@ final class CounterCasLoop {
 
     private long attemptedNanos;
 
-    CounterCasLoop(ExactlyOnceCaller once, CounterAddBatcher.BatchKey batchKey, CounterAddBatcher additions) {
+    CounterCasLoop(ExactlyOnceCaller once, CounterAddBatcher.BatchKey batchKey, CounterAddBatcher addBatcher) {
         this.once = once;
         this.caller = once.caller();
         this.batchKey = batchKey;
         this.location = batchKey.location();
-        this.additions = additions;
+        this.addBatcher = addBatcher;
     }
 
     void start(List<CounterAddBatcher.Addition> first) {
@@ -135,7 +135,7 @@ final class CounterCasLoop {
     private void pause() {
         long pauseNanos = CasConflictBackoff.pauseNanos(++conflicts, System.nanoTime() - attemptedNanos);
         Runnable again = () -> {
-            batch.addAll(additions.take(batchKey));
+            batch.addAll(addBatcher.take(batchKey));
             read();
         };
         if (caller.balancer().schedule(pauseNanos, again) == null) {
@@ -153,7 +153,7 @@ final class CounterCasLoop {
 
     private void next() {
         batch.clear();
-        batch.addAll(additions.takeOrEnd(batchKey));
+        batch.addAll(addBatcher.takeOrEnd(batchKey));
         if (!batch.isEmpty()) {
             read();
         }

@@ -38,7 +38,7 @@ public record ExactlyOnceCaller(RpcCaller caller, IdempotencyLeaseProvider lease
     CompletableFuture<TxnOutcome> runFor(ByteString key, Function<IdempotencyKey, Txn> form) {
         return Futures.orElse(
                 NumberedTxn.run(caller, form.apply(IdempotencyKey.NONE), () -> false),
-                () -> runAt(leaseProvider.places().candidates(key), form));
+                () -> runAt(leaseProvider.prefixes().candidates(key), form));
     }
 
     private CompletableFuture<TxnOutcome> runAt(List<ByteString> places, Function<IdempotencyKey, Txn> form) {
@@ -46,7 +46,7 @@ public record ExactlyOnceCaller(RpcCaller caller, IdempotencyLeaseProvider lease
         return new ExactlyOnceTxn(this, IdempotencyKeyPrefixes.idempotencyPrefix(place), form, () -> false)
                 .start()
                 .thenApply(outcome -> {
-                    leaseProvider.places().worked(place);
+                    leaseProvider.prefixes().worked(place);
                     return outcome;
                 })
                 .exceptionallyCompose(failure -> isDenied(failure) && places.size() > 1

@@ -16,7 +16,7 @@ public final class IdempotencyLeaseProvider {
 
     private static final long USE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final IdempotencyKeyPrefixes places = new IdempotencyKeyPrefixes();
+    private final IdempotencyKeyPrefixes prefixes = new IdempotencyKeyPrefixes();
     private @Nullable CompletableFuture<IdempotencyKeyLease> current;
 
     /** Returns the current lease for idempotency keys, and grants a new lease if needed. Any failure is definite. */
@@ -51,7 +51,7 @@ public final class IdempotencyLeaseProvider {
         }
     }
 
-    IdempotencyKeyPrefixes places() {
-        return places;
+    IdempotencyKeyPrefixes prefixes() {
+        return prefixes;
     }
 }

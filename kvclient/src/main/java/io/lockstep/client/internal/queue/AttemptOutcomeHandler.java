@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Decides what becomes of an item after an attempt: it is finished, waits for the next attempt, or becomes a dead
  * letter.
  */
-record AttemptOutcomeHandler(ClaimedItem item, WorkerSettings rules, RateLimitedWorkerLog log) {
+record AttemptOutcomeHandler(ClaimedItem item, WorkerSettings settings, RateLimitedWorkerLog log) {
     private static final int MAX_ERROR_CHARS = 1000;
     private static final Duration DELAY_IF_NOT_MOVED = Duration.ofMinutes(5);
 
@@ -19,7 +19,7 @@ record AttemptOutcomeHandler(ClaimedItem item, WorkerSettings rules, RateLimited
      * reported its outcome.
      */
     boolean isExhausted() {
-        return item.attempt() > rules.attempts();
+        return item.attempt() > settings.attempts();
     }
 
     /**
@@ -27,7 +27,7 @@ record AttemptOutcomeHandler(ClaimedItem item, WorkerSettings rules, RateLimited
      * died before they had moved the item.
      */
     CompletableFuture<?> exhausted() {
-        return moveToDeadLetters(rules.attempts(), "the worker died, lost its lease or released the item", null);
+        return moveToDeadLetters(settings.attempts(), "the worker died, lost its lease or released the item", null);
     }
 
     /**
@@ -49,14 +49,14 @@ record AttemptOutcomeHandler(ClaimedItem item, WorkerSettings rules, RateLimited
         if (error.isEmpty()) {
             return item.itemClaim().finish();
         }
-        if (item.attempt() >= rules.attempts()) {
+        if (item.attempt() >= settings.attempts()) {
             return moveToDeadLetters(item.attempt(), error.get(), thrown);
         }
         log.warn(
                 RateLimitedWorkerLog.Kind.ATTEMPT,
-                "attempt " + item.attempt() + " of " + rules.attempts() + " failed: " + error.get(),
+                "attempt " + item.attempt() + " of " + settings.attempts() + " failed: " + error.get(),
                 thrown);
-        return item.itemClaim().postpone(rules.delayAfter(item.attempt()));
+        return item.itemClaim().postpone(settings.delayAfter(item.attempt()));
     }
 
     /**

@@ -52,7 +52,7 @@ public final class DequeueCall {
     private final KeptAliveLease lease;
     private final long endNanos;
     private final IdempotentTxnRetrier reads;
-    private final PendingOperation<Optional<ClaimedItem>> wait;
+    private final PendingOperation<Optional<ClaimedItem>> operation;
     private final CompletableFuture<Optional<ClaimedItem>> result;
 
     /** This consumer's permit of the semaphore, or null until it has the permit. Used on the event loop. */
@@ -66,8 +66,8 @@ public final class DequeueCall {
         this.lease = lease;
         this.endNanos = System.nanoTime() + DurationClamp.nanos(timeout);
         this.reads = new IdempotentTxnRetrier(caller);
-        this.wait = PendingOperation.start(caller);
-        this.result = wait.result();
+        this.operation = PendingOperation.start(caller);
+        this.result = operation.result();
     }
 
     /**
@@ -111,7 +111,7 @@ public final class DequeueCall {
             return;
         }
         if (!lease.isAlive()) {
-            wait.fail(Status.Code.FAILED_PRECONDITION, "the lease has ended");
+            operation.fail(Status.Code.FAILED_PRECONDITION, "the lease has ended");
             return;
         }
         reads.run(search.readTxn(), this::isWanted).whenComplete((answer, failure) -> {
@@ -176,11 +176,11 @@ public final class DequeueCall {
                 var unused = itemClaim.refund();
                 return;
             }
-            Optional<ClaimedItem> taken = ClaimedItem.of(itemClaim, answer);
-            if (taken.isEmpty()) {
+            Optional<ClaimedItem> claimed = ClaimedItem.of(itemClaim, answer);
+            if (claimed.isEmpty()) {
                 // The claim is gone: the lease has ended, or somebody has deleted the claim or the item.
                 itemClaim.release().whenComplete((released, over) -> look());
-            } else if (!result.complete(taken)) {
+            } else if (!result.complete(claimed)) {
                 var unused = itemClaim.refund();
             }
         });
@@ -192,16 +192,16 @@ public final class DequeueCall {
             result.complete(Optional.empty());
             return;
         }
-        CompletableFuture<LockQueueEntry> place =
+        CompletableFuture<LockQueueEntry> entry =
                 AcquireRequest.permit(keys.takers(), 1, lease).enter(caller, Duration.ofNanos(left));
-        result.whenComplete((item, failure) -> place.cancel(false));
-        place.whenComplete((lock, failure) -> {
+        result.whenComplete((item, failure) -> entry.cancel(false));
+        entry.whenComplete((lock, failure) -> {
             if (lock != null) {
                 first = lock;
                 result.whenComplete((item, over) -> {
                     var unused = lock.leave();
                 });
-                wait.after(leftNanos(), () -> result.complete(Optional.empty()));
+                operation.after(leftNanos(), () -> result.complete(Optional.empty()));
                 look();
             } else if (leftNanos() <= 0) {
                 result.complete(Optional.empty());
@@ -214,7 +214,7 @@ public final class DequeueCall {
     private void failIfUnanswered() {
         long graceNanos = Math.max(GRACE_NANOS, DurationClamp.nanos(caller.timeout()));
         String why = "the cluster did not answer in time, so it is unknown whether the queue has an item";
-        wait.after(leftNanos() + graceNanos, () -> wait.fail(Status.Code.DEADLINE_EXCEEDED, why));
+        operation.after(leftNanos() + graceNanos, () -> operation.fail(Status.Code.DEADLINE_EXCEEDED, why));
     }
 
     private void await(long fromRevision) {
@@ -229,7 +229,7 @@ public final class DequeueCall {
                 this::matters,
                 result,
                 () -> look(),
-                reason -> wait.fail(Status.Code.FAILED_PRECONDITION, reason));
+                reason -> operation.fail(Status.Code.FAILED_PRECONDITION, reason));
     }
 
     /** Whether the event is a new item, a released item, or the loss of this consumer's permit. */

@@ -29,7 +29,7 @@ public final class WorkerPool {
     }
 
     /** The queue, lease, settings and handler that all threads of a worker share. */
-    public record Job(DequeueCall.Source source, ManagedLease lease, WorkerSettings rules, Handler handler) {}
+    public record Job(DequeueCall.Source source, ManagedLease lease, WorkerSettings settings, Handler handler) {}
 
     public WorkerPool(String queue, Job job) {
         this.job = job;
@@ -41,7 +41,7 @@ public final class WorkerPool {
         if (isRunning()) {
             return;
         }
-        threads = IntStream.range(0, job.rules().threads())
+        threads = IntStream.range(0, job.settings().threads())
                 .mapToObj(i -> new WorkerThread(job, log))
                 .toList();
         job.lease().addUser(ending);
@@ -60,7 +60,7 @@ public final class WorkerPool {
     public void stop() {
         List<WorkerThread> others =
                 retire().stream().filter(thread -> !thread.isCurrent()).toList();
-        long endNanos = System.nanoTime() + DurationClamp.nanos(job.rules().stopTimeout());
+        long endNanos = System.nanoTime() + DurationClamp.nanos(job.settings().stopTimeout());
         try {
             for (WorkerThread thread : others) {
                 thread.awaitEnd(endNanos);

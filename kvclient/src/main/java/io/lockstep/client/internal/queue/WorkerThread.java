@@ -159,7 +159,7 @@ final class WorkerThread {
     }
 
     private void work(ClaimedItem item) {
-        AttemptOutcomeHandler attemptOutcomeHandler = new AttemptOutcomeHandler(item, job.rules(), log);
+        AttemptOutcomeHandler attemptOutcomeHandler = new AttemptOutcomeHandler(item, job.settings(), log);
         if (!begin(item, !attemptOutcomeHandler.isExhausted())) {
             BlockingCallAdapter.awaitRelease(item.itemClaim().refund());
         } else if (attemptOutcomeHandler.isExhausted()) {

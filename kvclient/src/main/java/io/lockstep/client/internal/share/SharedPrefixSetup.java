@@ -222,9 +222,9 @@ public final class SharedPrefixSetup {
                 throw new Refused(label + " is a standby or has been superseded, so it accepts no writes: share the"
                         + " prefix with the site that leads");
             }
-            SiteSharingStatus facts = read(label, urls.isEmpty() ? advertised(caller) : urls);
+            SiteSharingStatus status = read(label, urls.isEmpty() ? advertised(caller) : urls);
             awaitLevel(label, caller);
-            return facts;
+            return status;
         } catch (ClientException failed) {
             if (failed.code() == Status.Code.UNIMPLEMENTED) {
                 throw new Refused(label + " can't share a prefix: it is an etcd, or a Lockstep older than 0.3.0,"

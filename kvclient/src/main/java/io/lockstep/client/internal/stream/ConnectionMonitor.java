@@ -30,7 +30,7 @@ public final class ConnectionMonitor {
 
     private final EndpointBalancer balancer;
     private final ListenerDispatcher<ConnectionState> listeners;
-    private final ProbeResultWindow rounds = new ProbeResultWindow();
+    private final ProbeResultWindow window = new ProbeResultWindow();
 
     /** Completes when the state is known; null while no probes are running. */
     private @Nullable CompletableFuture<ConnectionState> known;
@@ -56,20 +56,20 @@ public final class ConnectionMonitor {
      * Returns the state, and starts the probes if necessary. The future completes on the event loop, and never fails.
      */
     public synchronized CompletableFuture<ConnectionState> state() {
-        Optional<ConnectionState> state = closed ? Optional.of(ConnectionState.DISCONNECTED) : rounds.state();
+        Optional<ConnectionState> state = closed ? Optional.of(ConnectionState.DISCONNECTED) : window.state();
         if (state.isPresent()) {
             return CompletableFuture.completedFuture(state.get());
         }
         if (known == null) {
             known = new CompletableFuture<>();
-            var unused = balancer.schedule(0, () -> round(balancer.slots()));
+            var unused = balancer.schedule(0, () -> round(balancer.channels()));
         }
         return known.copy();
     }
 
-    private void round(List<EndpointChannel> slots) {
+    private void round(List<EndpointChannel> channels) {
         long start = System.nanoTime();
-        var unused = ask(slots).thenAccept(result -> {
+        var unused = ask(channels).thenAccept(result -> {
             if (note(result.state())) {
                 long pause = PERIOD_NANOS - (System.nanoTime() - start);
                 var unusedTimer = balancer.schedule(Math.max(0, pause), () -> round(result.askNext()));
@@ -78,19 +78,19 @@ public final class ConnectionMonitor {
     }
 
     /** Probes the endpoints, and completes when the first probe succeeds or all have failed. */
-    private CompletableFuture<Result> ask(List<EndpointChannel> slots) {
+    private CompletableFuture<Result> ask(List<EndpointChannel> channels) {
         CompletableFuture<Result> result = new CompletableFuture<>();
         List<ConnectionState> failed = new ArrayList<>();
-        for (EndpointChannel slot : slots) {
-            var unused = LeaderProbe.send(balancer, slot).thenAccept(state -> {
+        for (EndpointChannel channel : channels) {
+            var unused = LeaderProbe.send(balancer, channel).thenAccept(state -> {
                 if (state == ConnectionState.CONNECTED) {
-                    result.complete(new Result(state, List.of(slot)));
+                    result.complete(new Result(state, List.of(channel)));
                     return;
                 }
                 synchronized (this) {
                     failed.add(state);
-                    if (failed.size() == slots.size()) {
-                        result.complete(new Result(Collections.min(failed), balancer.slots()));
+                    if (failed.size() == channels.size()) {
+                        result.complete(new Result(Collections.min(failed), balancer.channels()));
                     }
                 }
             });
@@ -103,8 +103,8 @@ public final class ConnectionMonitor {
         if (closed || known == null) {
             return false;
         }
-        rounds.add(result);
-        ConnectionState state = rounds.state().orElse(null);
+        window.add(result);
+        ConnectionState state = window.state().orElse(null);
         if (state == null) {
             return true;
         }
@@ -112,7 +112,7 @@ public final class ConnectionMonitor {
         if (listeners.isEmpty()) {
             known = null;
             published = null;
-            rounds.clear();
+            window.clear();
             return false;
         }
         if (state != published && !listeners.isFull()) {

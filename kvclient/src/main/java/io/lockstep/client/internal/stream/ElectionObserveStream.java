@@ -61,17 +61,17 @@ public final class ElectionObserveStream implements AutoCloseable {
     }
 
     private void begin() {
-        EndpointChannel slot = balancer.current();
-        balancer.whenLoggedIn(slot, status -> {
+        EndpointChannel channel = balancer.current();
+        balancer.whenLoggedIn(channel, status -> {
             if (status.isOk()) {
-                open(slot);
+                open(channel);
             } else {
-                var unused = inOrder(() -> recover(slot, status));
+                var unused = inOrder(() -> recover(channel, status));
             }
         });
     }
 
-    private void recover(EndpointChannel slot, Status status) {
+    private void recover(EndpointChannel channel, Status status) {
         if (isClosed()) {
             return; // the observer was closed, so the member is not at fault
         }
@@ -83,19 +83,19 @@ public final class ElectionObserveStream implements AutoCloseable {
             close();
             onRefused.accept(ResumableWatch.reason(status));
         } else {
-            balancer.failOver(slot, status.getDescription());
+            balancer.failOver(channel, status.getDescription());
             balancer.restart(this::begin);
         }
     }
 
-    private void open(EndpointChannel slot) {
+    private void open(EndpointChannel channel) {
         ClientCall<LeaderRequest, LeaderResponse> next;
-        StreamHealthCheck healthCheck = balancer.healthCheck(slot);
+        StreamHealthCheck healthCheck = balancer.healthCheck(channel);
         synchronized (this) {
             if (closed) {
                 return;
             }
-            next = slot.channel().newCall(ElectionGrpc.getObserveMethod(), healthCheck.streamOptions());
+            next = channel.channel().newCall(ElectionGrpc.getObserveMethod(), healthCheck.streamOptions());
             call = next;
         }
         CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -110,7 +110,7 @@ public final class ElectionObserveStream implements AutoCloseable {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         ended.complete(null);
-                        var unused = inOrder(() -> recover(slot, status));
+                        var unused = inOrder(() -> recover(channel, status));
                     }
                 },
                 new Metadata());

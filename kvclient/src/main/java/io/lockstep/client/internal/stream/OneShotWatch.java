@@ -34,16 +34,16 @@ public final class OneShotWatch implements WatchListener {
             CompletableFuture<?> over,
             Runnable look,
             Consumer<String> refused) {
-        OneShotWatch next = new OneShotWatch(matters, refused);
+        OneShotWatch oneShot = new OneShotWatch(matters, refused);
         ResumableWatch watch;
         try {
-            watch = ResumableWatch.start(caller, request, next);
+            watch = ResumableWatch.start(caller, request, oneShot);
         } catch (RuntimeException mistake) {
             caller.balancer().restart(look); // a user's interceptor has thrown
             return;
         }
-        over.whenComplete((done, failure) -> next.changed.complete(null));
-        next.changed.thenRun(() -> {
+        over.whenComplete((done, failure) -> oneShot.changed.complete(null));
+        oneShot.changed.thenRun(() -> {
             watch.close();
             if (!over.isDone()) {
                 look.run();

@@ -178,24 +178,24 @@ public final class ResumableWatch implements AutoCloseable {
     }
 
     private void begin() {
-        EndpointChannel slot = balancer.current();
-        balancer.whenLoggedIn(slot, status -> {
+        EndpointChannel channel = balancer.current();
+        balancer.whenLoggedIn(channel, status -> {
             if (status.isOk()) {
-                open(slot);
+                open(channel);
             } else {
-                caller.listenerExecutor().execute(() -> recover(slot, status));
+                caller.listenerExecutor().execute(() -> recover(channel, status));
             }
         });
     }
 
-    private void open(EndpointChannel slot) {
+    private void open(EndpointChannel channel) {
         Stream opened;
         WatchCreateRequest create;
         synchronized (this) {
             if (over) {
                 return;
             }
-            opened = new Stream(slot);
+            opened = new Stream(channel);
             stream = opened;
             create = request.toBuilder().setStartRevision(next).build();
         }
@@ -249,7 +249,7 @@ public final class ResumableWatch implements AutoCloseable {
 
     /** One gRPC stream of the watch, at one endpoint. Guarded by the watch's lock. */
     private final class Stream extends ClientCall.Listener<WatchResponse> {
-        private final EndpointChannel slot;
+        private final EndpointChannel channel;
         private final StreamHealthCheck healthCheck;
         private final ClientCall<WatchRequest, WatchResponse> call;
         private final Runnable onSilence = () -> leave("the member does not answer");
@@ -278,10 +278,10 @@ public final class ResumableWatch implements AutoCloseable {
         /** The action to run when the listener returns. */
         private @Nullable Runnable afterwards;
 
-        Stream(EndpointChannel slot) {
-            this.slot = slot;
-            this.healthCheck = balancer.healthCheck(slot);
-            this.call = slot.channel().newCall(WatchGrpc.getWatchMethod(), healthCheck.streamOptions());
+        Stream(EndpointChannel channel) {
+            this.channel = channel;
+            this.healthCheck = balancer.healthCheck(channel);
+            this.call = channel.channel().newCall(WatchGrpc.getWatchMethod(), healthCheck.streamOptions());
         }
 
         void start(WatchCreateRequest create) {
@@ -465,7 +465,7 @@ public final class ResumableWatch implements AutoCloseable {
         @Override
         public void onClose(Status status, Metadata trailers) {
             stop();
-            Runnable then = () -> recover(slot, status);
+            Runnable then = () -> recover(channel, status);
             synchronized (ResumableWatch.this) {
                 if (over) {
                     return;
@@ -489,7 +489,7 @@ public final class ResumableWatch implements AutoCloseable {
         return status.getDescription() == null ? status.getCode().name() : status.getDescription();
     }
 
-    private void recover(EndpointChannel slot, Status status) {
+    private void recover(EndpointChannel channel, Status status) {
         if (isOver()) {
             return; // the watch was closed, so the member is not at fault
         }
@@ -505,7 +505,7 @@ public final class ResumableWatch implements AutoCloseable {
             Throwable cause = status.getCause();
             lastFailure = cause == null || cause.getMessage() == null ? reason(status) : cause.getMessage();
         }
-        balancer.failOver(slot, status.getDescription());
+        balancer.failOver(channel, status.getDescription());
         balancer.restart(this::begin);
     }
 

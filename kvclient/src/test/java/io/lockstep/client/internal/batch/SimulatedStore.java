@@ -65,11 +65,11 @@ final class SimulatedStore implements ApplyListener, AutoCloseable {
     }
 
     String ticket() {
-        return RequestIdCodec.ticket(timeline, writers().position());
+        return RequestIdCodec.ticket(timeline, deduplication().position());
     }
 
-    DeduplicationSummary writers() {
-        return state.writers();
+    DeduplicationSummary deduplication() {
+        return state.deduplication();
     }
 
     long revision() {

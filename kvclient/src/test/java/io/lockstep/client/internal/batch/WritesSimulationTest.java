@@ -83,8 +83,8 @@ class WritesSimulationTest {
                     throw new AssertionError("seed " + seed + ": " + broken.getMessage(), broken);
                 }
             }
-            System.out.println(
-                    SEEDS + " seeds: " + counts + ", evicted=" + store.writers().evicted());
+            System.out.println(SEEDS + " seeds: " + counts + ", evicted="
+                    + store.deduplication().evicted());
         }
         if (Seeds.areFull()) {
             assertThat(counts)
@@ -105,7 +105,7 @@ class WritesSimulationTest {
         List<Client> clients = Stream.generate(Client::new).limit(2 + seed % 4).toList();
         for (int step = 0; step < STEPS; step++) {
             step(clients.get(random.nextInt(clients.size())));
-            assertThat(store.writers().writers())
+            assertThat(store.deduplication().writers())
                     .as("W5: writers")
                     .isLessThanOrEqualTo(SimulatedStore.LIMITS.writers());
             if (step == STEPS / 2 && seed % 5 == 0) {
@@ -127,7 +127,8 @@ class WritesSimulationTest {
                     .filter(call -> random.nextInt(3) > 0)
                     .forEach(this::giveUp);
         } else if (percent < 83) {
-            store.run(Command.newBuilder().setForgetWriters(store.writers().position() - random.nextInt(3)));
+            store.run(
+                    Command.newBuilder().setForgetWriters(store.deduplication().position() - random.nextInt(3)));
             expiries++;
         } else if (!network.isEmpty()) {
             deliverLate(network.get(network.size() - 1 - random.nextInt(Math.min(network.size(), 12))));
@@ -172,7 +173,7 @@ class WritesSimulationTest {
     }
 
     private long losses() {
-        return expiries + store.writers().evicted();
+        return expiries + store.deduplication().evicted();
     }
 
     private void giveUp(Call call) {
@@ -196,7 +197,7 @@ class WritesSimulationTest {
             }
             forged.getIdBuilder()
                     .setWriter("at-another-site")
-                    .setTicket(RequestIdCodec.ticket(99, store.writers().position()));
+                    .setTicket(RequestIdCodec.ticket(99, store.deduplication().position()));
             store.execute(forged.build(), USER);
             throw new AssertionError("W1: a batch of another timeline was executed");
         } catch (KvException refused) {

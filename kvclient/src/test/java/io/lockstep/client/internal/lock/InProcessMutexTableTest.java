@@ -11,16 +11,16 @@ final class InProcessMutexTableTest {
 
     @Test
     void name_thatNobodyHoldsOrAwaits_isForgotten() throws Exception {
-        InProcessMutexTable gates = new InProcessMutexTable();
-        InProcessMutexTable.Gate gate = gates.pass(NAME, 0, false);
+        InProcessMutexTable mutexTable = new InProcessMutexTable();
+        InProcessMutexTable.Gate gate = mutexTable.pass(NAME, 0, false);
         gate.reenter();
-        FutureTask<InProcessMutexTable.Gate> other = new FutureTask<>(() -> gates.pass(NAME, 1, true));
+        FutureTask<InProcessMutexTable.Gate> other = new FutureTask<>(() -> mutexTable.pass(NAME, 1, true));
         new Thread(other).start();
 
         assertThat(other.get()).isNull();
         gate.exit();
-        assertThat(gates.ofThisThread(NAME)).isSameAs(gate);
+        assertThat(mutexTable.ofThisThread(NAME)).isSameAs(gate);
         gate.exit();
-        assertThat(gates.size()).isZero();
+        assertThat(mutexTable.size()).isZero();
     }
 }

@@ -12,9 +12,10 @@ import org.junit.jupiter.api.Test;
 final class WorkerSettingsTest {
     @Test
     void delays_ofLaterAttempts_doubleUpToTheLongest() {
-        WorkerSettings rules = new WorkerSettings(1, 9, Duration.ofSeconds(3), Duration.ofSeconds(20), Duration.ZERO);
+        WorkerSettings settings =
+                new WorkerSettings(1, 9, Duration.ofSeconds(3), Duration.ofSeconds(20), Duration.ZERO);
         assertThat(IntStream.of(1, 2, 3, 4, Integer.MAX_VALUE)
-                        .mapToLong(attempt -> rules.delayAfter(attempt).toSeconds()))
+                        .mapToLong(attempt -> settings.delayAfter(attempt).toSeconds()))
                 .containsExactly(3L, 6L, 12L, 20L, 20L);
     }
 

@@ -11,11 +11,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ProbeResultWindowTest {
-    private final ProbeResultWindow rounds = new ProbeResultWindow();
+    private final ProbeResultWindow window = new ProbeResultWindow();
 
     private Optional<ConnectionState> after(ConnectionState... results) {
-        List.of(results).forEach(rounds::add);
-        return rounds.state();
+        List.of(results).forEach(window::add);
+        return window.state();
     }
 
     @Test

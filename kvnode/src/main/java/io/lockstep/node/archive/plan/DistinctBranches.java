@@ -105,7 +105,7 @@ record DistinctBranches(List<LogBranch> all) {
     /**
      * Applies {@code --run}: keeps the matches that this run wrote, or else those on a branch that includes the run.
      */
-    static <T extends Match> List<T> ofRun(String run, RestoreTarget moment, List<T> found)
+    static <T extends Match> List<T> ofRun(String run, RestoreTarget target, List<T> found)
             throws PlanRefusedException {
         if (run.isEmpty() || found.isEmpty()) {
             return found;
@@ -121,15 +121,15 @@ record DistinctBranches(List<LogBranch> all) {
         if (kept.isEmpty()) {
             throw new PlanRefusedException(
                     Why.NOT_ARCHIVED,
-                    "it has no run " + ShellQuoting.of(run) + " at " + moment.inWords() + ": use " + runs(found));
+                    "it has no run " + ShellQuoting.of(run) + " at " + target.inWords() + ": use " + runs(found));
         }
         return kept;
     }
 
-    static PlanRefusedException severalHistories(RestoreTarget moment, List<? extends Match> found) {
+    static PlanRefusedException severalHistories(RestoreTarget target, List<? extends Match> found) {
         return new PlanRefusedException(
                 Why.SEVERAL_HISTORIES,
-                "several clusters were writing it at " + moment.inWords() + ": add " + runs(found));
+                "several clusters were writing it at " + target.inWords() + ": add " + runs(found));
     }
 
     private static String runs(List<? extends Match> found) {
@@ -142,15 +142,15 @@ record DistinctBranches(List<LogBranch> all) {
                 .collect(Collectors.joining(" or "));
     }
 
-    PlanRefusedException notRestorable(RestoreTarget moment, Why why) {
+    PlanRefusedException notRestorable(RestoreTarget target, Why why) {
         String next = restorableRanges().stream()
                 .map(RestorableRange::first)
-                .filter(moment::isBefore)
+                .filter(target::isBefore)
                 .findFirst()
                 .map(base -> ", and the first after it is " + base.inWords())
                 .orElse("");
         return new PlanRefusedException(
-                why, "it can't restore " + moment.inWords() + ": " + lastGood(end -> !moment.isBefore(end)) + next);
+                why, "it can't restore " + target.inWords() + ": " + lastGood(end -> !target.isBefore(end)) + next);
     }
 
     /**

@@ -51,9 +51,9 @@ public final class LogCoverage {
     }
 
     /** Whether the log ends before this time or revision. */
-    public boolean endsBefore(RestoreTarget moment) {
-        return moment.kind() != RestoreTarget.Kind.LATEST
-                && branches.stream().map(LogBranch::tip).allMatch(moment::isAfter);
+    public boolean endsBefore(RestoreTarget target) {
+        return target.kind() != RestoreTarget.Kind.LATEST
+                && branches.stream().map(LogBranch::tip).allMatch(target::isAfter);
     }
 
     /** Says where the log begins and ends. */

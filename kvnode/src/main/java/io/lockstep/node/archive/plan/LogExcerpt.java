@@ -46,12 +46,12 @@ public record LogExcerpt(LogBranch branch, List<ObjectName> segments, long after
         }
 
         /** @param isStart whether the points lie before the target's own changes */
-        private List<TimestampSearch.Point> points(LogBranch branch, RestoreTarget moment, boolean isStart)
+        private List<TimestampSearch.Point> points(LogBranch branch, RestoreTarget target, boolean isStart)
                 throws IOException {
-            return switch (moment.kind()) {
+            return switch (target.kind()) {
                 case LATEST -> List.of(end(branch));
-                case TIME -> ofTime(branch, moment, isStart);
-                case REVISION -> List.of(ofRevision(branch, moment, isStart));
+                case TIME -> ofTime(branch, target, isStart);
+                case REVISION -> List.of(ofRevision(branch, target, isStart));
             };
         }
 

@@ -31,19 +31,19 @@ public final class RestoreCoverage {
     }
 
     /** Returns the first object that a restore to the target may need; empty if the branch ends before the target. */
-    private Optional<ObjectName> start(LogBranch branch, RestoreTarget moment) {
+    private Optional<ObjectName> start(LogBranch branch, RestoreTarget target) {
         Stream<ObjectName> end = Stream.of(branch.end());
-        return switch (moment.kind()) {
+        return switch (target.kind()) {
             case LATEST -> Optional.empty();
             case REVISION ->
                 Stream.concat(branch.segments().stream(), end)
-                        .filter(name -> name.revision() >= moment.value())
+                        .filter(name -> name.revision() >= target.value())
                         .findFirst();
             case TIME -> {
-                TimestampSearch found = new TimestampSearch(branch, moment.value(), nowMillis);
+                TimestampSearch found = new TimestampSearch(branch, target.value(), nowMillis);
                 yield found.mayBeEarlier()
                         ? Optional.of(branch.first())
-                        : Stream.concat(found.objects().stream(), end.filter(moment::isBefore))
+                        : Stream.concat(found.objects().stream(), end.filter(target::isBefore))
                                 .findFirst();
             }
         };

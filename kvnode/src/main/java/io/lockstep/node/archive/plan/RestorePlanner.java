@@ -36,11 +36,11 @@ public final class RestorePlanner {
      * @param notes receives what the operator should know about the choice
      * @throws PlanRefusedException if no position matches, or several do
      */
-    public RestorePlan plan(RestoreTarget moment, String run, Consumer<String> notes) throws IOException {
+    public RestorePlan plan(RestoreTarget target, String run, Consumer<String> notes) throws IOException {
         requireBase();
-        return switch (moment.kind()) {
-            case TIME -> new TimeRestorePlanner(branches, contents, nowMillis).plan(moment, run, notes);
-            case REVISION -> new RevisionRestorePlanner(branches, contents).plan(moment, run);
+        return switch (target.kind()) {
+            case TIME -> new TimeRestorePlanner(branches, contents, nowMillis).plan(target, run, notes);
+            case REVISION -> new RevisionRestorePlanner(branches, contents).plan(target, run);
             case LATEST -> new LatestRestorePlanner(branches, contents, nowMillis).plan(run);
         };
     }
@@ -74,8 +74,8 @@ public final class RestorePlanner {
     }
 
     /** Returns the refusal of a plan whose bases have all turned out to be too new. */
-    public PlanRefusedException lacksBaseFor(RestoreTarget moment) {
-        return branches.notRestorable(moment, PlanRefusedException.Why.MISSING_OBJECT);
+    public PlanRefusedException lacksBaseFor(RestoreTarget target) {
+        return branches.notRestorable(target, PlanRefusedException.Why.MISSING_OBJECT);
     }
 
     /** Names the last state that can be restored without an object. */

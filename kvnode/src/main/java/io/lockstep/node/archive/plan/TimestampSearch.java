@@ -74,8 +74,8 @@ final class TimestampSearch implements DistinctBranches.Match {
                 : List.of();
     }
 
-    private static List<Candidate> candidates(TimeLookupResult placement) {
-        return placement.verdict() == Verdict.AMBIGUOUS ? placement.candidates() : List.of(placement.first());
+    private static List<Candidate> candidates(TimeLookupResult lookup) {
+        return lookup.verdict() == Verdict.AMBIGUOUS ? lookup.candidates() : List.of(lookup.first());
     }
 
     boolean isAmbiguous() {
@@ -147,9 +147,9 @@ final class TimestampSearch implements DistinctBranches.Match {
                 Math.min(millis, before.map(name -> name.millis() - LATE_MILLIS).orElse(0L)));
         outline.entries().forEach(entry -> search.see(entry.place(), entry.millis()));
         search.see(outline.lastIndex(), Math.max(millis, segment.millis()) + LATE_MILLIS);
-        TimeLookupResult placement = search.result();
-        hasTakenEarliest |= placement.verdict() == Verdict.EARLIEST;
-        return candidates(placement).stream()
+        TimeLookupResult lookup = search.result();
+        hasTakenEarliest |= lookup.verdict() == Verdict.EARLIEST;
+        return candidates(lookup).stream()
                 .map(point -> Objects.requireNonNull(point.last()).place())
                 .toList();
     }

@@ -74,23 +74,23 @@ public final class ArchiveReader implements Closeable {
      * @param run the id of a run of the history to use, or empty
      * @param parent a folder with space for three times the state
      */
-    public ReplayedState restore(RestoreTarget moment, String run, Path parent, ReadProgressListener listener)
+    public ReplayedState restore(RestoreTarget target, String run, Path parent, ReadProgressListener listener)
             throws IOException {
         RestorePlanner planner = planner(parent, listener);
-        RestorePlan plan = planner.plan(moment, run, listener::warning);
+        RestorePlan plan = planner.plan(target, run, listener::warning);
         ReplayedState replay;
         try {
             replay = new RestorePlanExecutor(this, parent, listener)
                     .execute(plan)
-                    .orElseThrow(() -> planner.lacksBaseFor(moment));
+                    .orElseThrow(() -> planner.lacksBaseFor(target));
         } catch (DamagedObjectException damage) {
             throw new IOException(damage.getMessage() + ", and no older base leads to this time; "
                     + planner.lastGoodBefore(plan.range().first()));
         }
-        if (moment.kind() != RestoreTarget.Kind.REVISION && replay.awaitsFirstCopy()) {
+        if (target.kind() != RestoreTarget.Kind.REVISION && replay.awaitsFirstCopy()) {
             replay.close();
             throw new IOException(
-                    "at " + moment
+                    "at " + target
                             + " this standby had no copy of its source's keys yet: name a later time, or use the source's archive");
         }
         replay.newestRevision = catalog.branches().stream()

@@ -88,9 +88,9 @@ final class StoreBackedContents implements ArchiveContents {
         List<AuditRecord> requests = new ArrayList<>();
         Optional<ArchivedEntry> entry = entry(segment, index);
         if (entry.isPresent()) {
-            AuditTrail.read(entry.get(), request -> {
+            AuditTrail.read(entry.get(), auditRecord -> {
                 if (requests.isEmpty()) {
-                    requests.add(request);
+                    requests.add(auditRecord);
                 }
             });
         }

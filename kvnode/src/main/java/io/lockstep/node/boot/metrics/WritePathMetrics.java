@@ -11,7 +11,7 @@ import io.lockstep.node.serve.read.ReadGate;
 public final class WritePathMetrics {
     private WritePathMetrics() {}
 
-    public static void register(CallbackMetrics metrics, Proposer proposer, AckAllTracker elsewhere, ReadGate gate) {
+    public static void register(CallbackMetrics metrics, Proposer proposer, AckAllTracker ackTracker, ReadGate gate) {
         metrics.gauge("etcd_server_proposals_pending", "Writes that wait for their result.", proposer::pendingCalls);
         metrics.gauge(
                 "lockstep_proposals_pending_limit",
@@ -44,15 +44,15 @@ public final class WritePathMetrics {
         metrics.gauge(
                 "lockstep_writes_awaiting_members",
                 "Writes that are applied here and wait until all members have them.",
-                elsewhere::waiting);
+                ackTracker::waiting);
         metrics.gauge(
                 "lockstep_writes_awaiting_members_bytes",
                 "Memory held by the answers to writes that wait for all members.",
-                elsewhere::waitingBytes);
+                ackTracker::waitingBytes);
         metrics.counter(
                 "lockstep_writes_not_awaited_total",
                 "Writes that should have waited for all members and were answered at once, as too many waited.",
-                elsewhere::notAwaitedTotal);
+                ackTracker::notAwaitedTotal);
         metrics.counter("lockstep_read_index_rounds_total", "ReadIndex rounds begun.", gate::roundsTotal);
         metrics.counter(
                 "etcd_server_read_indexes_failed_total",
@@ -60,14 +60,14 @@ public final class WritePathMetrics {
                 gate::roundsFailedTotal);
     }
 
-    public static void register(CallbackMetrics metrics, SharedPrefixWaiters waits) {
+    public static void register(CallbackMetrics metrics, SharedPrefixWaiters waiters) {
         metrics.gauge(
                 "lockstep_writes_awaiting_sites",
                 "Writes that are applied here and wait until the other sites have them.",
-                () -> waits.waiting(SharedPrefixWaiters.Kind.WRITE));
+                () -> waiters.waiting(SharedPrefixWaiters.Kind.WRITE));
         metrics.counter(
                 "lockstep_writes_not_awaiting_sites_total",
                 "Writes that should have waited for the other sites and were answered at once, as too many waited.",
-                waits::writesNotAwaited);
+                waiters::writesNotAwaited);
     }
 }

@@ -80,10 +80,10 @@ public record ListenAddresses(NodeConfig config) {
     }
 
     private static List<ClientPortConfig.Address> serving(
-            List<Listener> listeners, boolean grpc, ExposedHttpPaths pages) {
+            List<Listener> listeners, boolean grpc, ExposedHttpPaths paths) {
         return listeners.stream()
                 .map(each ->
-                        new ClientPortConfig.Address(each.address(), each.url().tls(), grpc, pages))
+                        new ClientPortConfig.Address(each.address(), each.url().tls(), grpc, paths))
                 .toList();
     }
 

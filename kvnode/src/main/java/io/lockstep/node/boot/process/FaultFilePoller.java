@@ -32,18 +32,18 @@ final class FaultFilePoller {
 
     private final LinkFaultFiles files;
     private final int self;
-    private final SimulatedPeerFaults cut;
+    private final SimulatedPeerFaults peerFaults;
     private final Map<String, Long> memberIds = new HashMap<>();
     private LinkFaults faults;
     private @Nullable Receipt written;
     private String lastProblem = "";
 
-    private FaultFilePoller(NodeConfig config, int self, SimulatedPeerFaults cut) {
+    private FaultFilePoller(NodeConfig config, int self, SimulatedPeerFaults peerFaults) {
         this.files = new LinkFaultFiles(
                 config.dataDirectory().resolve("../..").normalize(),
                 config.initialCluster().size());
         this.self = self;
-        this.cut = cut;
+        this.peerFaults = peerFaults;
         this.faults = LinkFaults.none(files.size());
         Founding founders = Founding.of(config.initialCluster(), config.clusterToken());
         config.initialCluster()
@@ -54,9 +54,9 @@ final class FaultFilePoller {
     }
 
     /** Puts the faults into effect for a node that is about to start. Returns empty unless {@code kv up} starts it. */
-    static Optional<FaultFilePoller> beforeStart(NodeConfig config, SimulatedPeerFaults cut) {
+    static Optional<FaultFilePoller> beforeStart(NodeConfig config, SimulatedPeerFaults peerFaults) {
         return Optional.ofNullable(Integer.getInteger(LinkFaultFiles.NODE_PROPERTY))
-                .map(self -> new FaultFilePoller(config, self, cut));
+                .map(self -> new FaultFilePoller(config, self, peerFaults));
     }
 
     /** Polls the file until the process ends. */
@@ -127,8 +127,8 @@ final class FaultFilePoller {
     }
 
     private void apply() {
-        cut.from(faults.cutFrom(self).stream().map(this::memberId).collect(Collectors.toSet()));
-        cut.delay(faults.slowTo(self).stream()
+        peerFaults.from(faults.cutFrom(self).stream().map(this::memberId).collect(Collectors.toSet()));
+        peerFaults.delay(faults.slowTo(self).stream()
                 .collect(Collectors.toMap(this::memberId, other -> faults.delay(self, other))));
     }
 

@@ -180,10 +180,14 @@ public class NodeProcess implements Callable<Integer> {
     }
 
     private static Node start(NodeConfig config, FatalErrorListener fatal) throws Node.NotStarted {
-        SimulatedPeerFaults cut = new SimulatedPeerFaults();
-        Optional<FaultFilePoller> faults = FaultFilePoller.beforeStart(config, cut);
+        SimulatedPeerFaults peerFaults = new SimulatedPeerFaults();
+        Optional<FaultFilePoller> faults = FaultFilePoller.beforeStart(config, peerFaults);
         var host = new HostEnvironment(
-                fatal, LogConfigurator::changeLevel, cut, MaintenanceClock.SYSTEM, StartupCatchUpWait.OF_A_PROCESS);
+                fatal,
+                LogConfigurator::changeLevel,
+                peerFaults,
+                MaintenanceClock.SYSTEM,
+                StartupCatchUpWait.OF_A_PROCESS);
         Node node = Node.start(config, host);
         faults.ifPresent(follower -> follower.follow(node));
         return node;

@@ -34,9 +34,9 @@ final class ArchiverFactory {
         return EncryptingStore.open(settings.url(), settings.keyFile(), true);
     }
 
-    static Optional<Archiver> start(StartupContext setup, StorageStage storage, ReplicationStage replication)
+    static Optional<Archiver> start(StartupContext context, StorageStage storage, ReplicationStage replication)
             throws IOException {
-        ArchiveSettings settings = setup.config().upkeep().archive().orElse(null);
+        ArchiveSettings settings = context.config().upkeep().archive().orElse(null);
         if (settings == null) {
             return Optional.empty();
         }
@@ -48,8 +48,8 @@ final class ArchiverFactory {
                 replication.gate,
                 DataDirEntry.BACKUP.in(storage.directory),
                 storage.clock);
-        Archiver archiver = setup.parts().opened(Archiver.start(settings, open(settings), source));
-        CallbackMetrics metrics = new CallbackMetrics(setup.metrics());
+        Archiver archiver = context.parts().opened(Archiver.start(settings, open(settings), source));
+        CallbackMetrics metrics = new CallbackMetrics(context.metrics());
         metrics.gauge(
                 "lockstep_archive_complete_until_seconds",
                 "The newest time to which this member, as the leader, has made the archive restorable; 0 if it never has.",

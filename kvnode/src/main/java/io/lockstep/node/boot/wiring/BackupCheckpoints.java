@@ -113,21 +113,21 @@ final class BackupCheckpoints implements AutoCloseable {
 
     private final class Open implements BackupChunkSource {
         private final Path checkpoint;
-        private final BackupStreamer source;
+        private final BackupStreamer streamer;
 
-        Open(Path checkpoint, BackupStreamer source) {
+        Open(Path checkpoint, BackupStreamer streamer) {
             this.checkpoint = checkpoint;
-            this.source = source;
+            this.streamer = streamer;
         }
 
         @Override
         public long remainingBytes() {
-            return source.remainingBytes();
+            return streamer.remainingBytes();
         }
 
         @Override
         public synchronized @Nullable ByteString next() throws IOException {
-            return source.next();
+            return streamer.next();
         }
 
         @Override
@@ -136,7 +136,7 @@ final class BackupCheckpoints implements AutoCloseable {
                 return;
             }
             try (Closeable unused = () -> DurableFiles.delete(checkpoint)) {
-                source.close();
+                streamer.close();
             } finally {
                 ready.remove(this);
             }

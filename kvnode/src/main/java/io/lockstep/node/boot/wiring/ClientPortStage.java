@@ -25,30 +25,30 @@ final class ClientPortStage {
     final ClientPort port;
 
     ClientPortStage(
-            StartupContext setup, StorageStage storage, ReplicationStage replication, BackgroundTasksStage background)
+            StartupContext context, StorageStage storage, ReplicationStage replication, BackgroundTasksStage background)
             throws IOException {
-        NodeConfig config = setup.config();
-        CloseableStack parts = setup.parts();
-        registerMetrics(setup, storage, replication);
+        NodeConfig config = context.config();
+        CloseableStack parts = context.parts();
+        registerMetrics(context, storage, replication);
         LargeResponseSpooler spooler = parts.opened(new LargeResponseSpooler(
                 DataDirEntry.ANSWERS.in(storage.directory),
-                LargeResponseSpooler.Limits.defaults(2 * background.upkeep.space.minFreeBytes()),
-                setup.admission()));
+                LargeResponseSpooler.Limits.defaults(2 * background.maintenanceTasks.space.minFreeBytes()),
+                context.admission()));
         port = parts.opened(ClientPort.start(
                 ComponentConfigs.clientPort(config),
                 replication.clientLoops,
-                services(setup, storage, replication, background, spooler)));
+                services(context, storage, replication, background, spooler)));
         parts.opened(replication.shareWaiters); // closes before the port, which would wait for the waiting calls
         parts.opened(MemberAttributesPublisher.start(
                 config,
                 storage.identity.memberId(),
                 new ListenAddresses(config).advertised(port.addresses()),
                 replication.proposer,
-                background.clock.thread()));
+                background.scheduler.thread()));
     }
 
     private static NodeServices services(
-            StartupContext setup,
+            StartupContext context,
             StorageStage storage,
             ReplicationStage replication,
             BackgroundTasksStage background,
@@ -58,14 +58,15 @@ final class ClientPortStage {
                 storage.identity.clusterId(),
                 storage.identity.memberId(),
                 Version.TEXT,
-                replication.writes,
+                replication.submitter,
                 replication.leases,
                 replication.gate,
                 replication.decorators.wrap(views, FaultInjectionDecorator::views),
-                replication.decorators.<StalenessProvider>wrap(replication.probe, FaultInjectionDecorator::staleness),
+                replication.decorators.<StalenessProvider>wrap(
+                        replication.boundRefresher, FaultInjectionDecorator::staleness),
                 storage.watches,
                 new NodeStatusAdapter(storage, replication),
-                background.upkeep.space,
+                background.maintenanceTasks.space,
                 background.maintenance,
                 background.members,
                 background.sites,
@@ -74,14 +75,14 @@ final class ClientPortStage {
                 storage.authentication,
                 new SecurityLog(),
                 spooler,
-                setup.admission(),
-                setup.metrics());
+                context.admission(),
+                context.metrics());
     }
 
-    private static void registerMetrics(StartupContext setup, StorageStage storage, ReplicationStage replication) {
-        PrometheusRegistry registry = setup.metrics();
+    private static void registerMetrics(StartupContext context, StorageStage storage, ReplicationStage replication) {
+        PrometheusRegistry registry = context.metrics();
         CallbackMetrics metrics = new CallbackMetrics(registry);
-        WritePathMetrics.register(metrics, replication.proposer, replication.elsewhere, replication.gate);
+        WritePathMetrics.register(metrics, replication.proposer, replication.ackTracker, replication.gate);
         WritePathMetrics.register(metrics, replication.shareWaiters);
         LeaseRenewerAdapter.register(metrics, storage.leaseClock, replication.expirer);
         WatchMetrics.register(metrics, storage.watches);
@@ -89,8 +90,8 @@ final class ClientPortStage {
                 "lockstep_client_connections_refused_total",
                 "Connections of clients that were closed at once, for lack of file descriptors or heap.",
                 replication.clientLoops::refusedConnections);
-        RefusalMetrics.register(registry, setup.admission());
-        CertificateMetrics.register(registry, setup.config());
+        RefusalMetrics.register(registry, context.admission());
+        CertificateMetrics.register(registry, context.config());
         registry.register(new ProcessCollector());
     }
 }

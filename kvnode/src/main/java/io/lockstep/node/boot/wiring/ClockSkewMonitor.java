@@ -29,7 +29,7 @@ final class ClockSkewMonitor {
     private long askedNanos;
 
     /** Used by the thread that ends a round, like the next field. A round starts only after the last one has ended. */
-    private final ClockSkewDetector watch = new ClockSkewDetector();
+    private final ClockSkewDetector detector = new ClockSkewDetector();
 
     private long loggedNanos;
 
@@ -86,14 +86,14 @@ final class ClockSkewMonitor {
         long nanos = clock.nanoTime();
         long wallMillis = wallMillis();
         List<CompletableFuture<List<Long>>> answers =
-                replication.writes.others().stream().map(this::ask).toList();
+                replication.submitter.others().stream().map(this::ask).toList();
         round = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(all ->
                         answers.stream().flatMap(each -> each.join().stream()).toList())
                 .thenAccept(ahead -> {
                     aheadOfMostMillis = ahead.size() < 2 ? 0 : ClockSkewDetector.aheadOfMedian(ahead);
                     publish(
-                            watch.evaluate(new ClockSkewDetector.Reading(nanos, wallMillis, stampMillis, ahead)),
+                            detector.evaluate(new ClockSkewDetector.Reading(nanos, wallMillis, stampMillis, ahead)),
                             nanos);
                 });
     }

@@ -57,7 +57,11 @@ final class ComponentConfigs {
 
     /** @param members the member list from the state on disk */
     static RaftConfig raft(
-            NodeConfig config, NodeIdentity identity, GroupMembers members, Path directory, LinkFaultInjector gate) {
+            NodeConfig config,
+            NodeIdentity identity,
+            GroupMembers members,
+            Path directory,
+            LinkFaultInjector linkFaults) {
         PeerMember self = new PeerMember(identity.memberId(), identity.address());
         // A member that has just joined may not be in its own state's member list yet.
         List<PeerMember> known = members.find(self.memberId()).isPresent()
@@ -78,7 +82,7 @@ final class ComponentConfigs {
                         new NodeTls(config)
                                 .peer()
                                 .map(tls -> tls.withOptional(PeerTlsMigrationCheck.isUnderWay(config))),
-                        gate),
+                        linkFaults),
                 new RaftConfig.Timing(
                         config.heartbeatInterval(),
                         config.electionTimeout(),
@@ -108,7 +112,7 @@ final class ComponentConfigs {
                 .withTruncationLagBytes(keepsLogShort(config) ? SHORT_LOG_MARGIN_BYTES : defaults.truncationLagBytes());
     }
 
-    static AuthenticationMethods logIns(
+    static AuthenticationMethods authentication(
             NodeConfig config, JwtTokens.Issuers issuers, MaintenanceClock clock, AdmissionControl admission) {
         AuthSettings auth = config.auth();
         return new AuthenticationMethods(

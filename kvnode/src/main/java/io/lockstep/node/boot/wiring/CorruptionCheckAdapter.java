@@ -95,7 +95,7 @@ final class CorruptionCheckAdapter implements CorruptionCheck.Cluster, AutoClose
 
     @Override
     public List<Long> others() {
-        return replication.writes.others();
+        return replication.submitter.others();
     }
 
     @Override

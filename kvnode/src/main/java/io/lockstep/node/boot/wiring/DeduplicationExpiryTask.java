@@ -24,7 +24,7 @@ final class DeduplicationExpiryTask {
     }
 
     void onTick(long nowNanos) {
-        long upTo = expiry.due(state.writers(), nowNanos);
+        long upTo = expiry.due(state.deduplication(), nowNanos);
         if (upTo > 0 && replication.leads()) {
             // If this fails, the next expiry includes these writers.
             var unused = replication.proposer.propose(
@@ -36,10 +36,10 @@ final class DeduplicationExpiryTask {
         metrics.gauge(
                 "lockstep_writers",
                 "Clients whose newest numbered writes the cluster remembers.",
-                () -> state.writers().writers());
+                () -> state.deduplication().writers());
         metrics.counter(
                 "lockstep_writers_evicted_total",
                 "Writers that were forgotten early, because their table was full.",
-                () -> state.writers().evicted());
+                () -> state.deduplication().evicted());
     }
 }

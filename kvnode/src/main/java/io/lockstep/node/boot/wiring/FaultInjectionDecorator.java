@@ -18,8 +18,8 @@ public interface FaultInjectionDecorator {
         return levels;
     }
 
-    default ReadPositionQuery question(ReadPositionQuery question) {
-        return question;
+    default ReadPositionQuery query(ReadPositionQuery query) {
+        return query;
     }
 
     /** Returns the staleness bound that the node uses. A test's replacement must allow for the same clock drift. */

@@ -9,11 +9,11 @@ import java.util.function.Consumer;
  *
  * @param fatal is notified once if the node can't continue
  * @param logLevel changes the level of the process's log
- * @param cut the simulated faults of the node's links, in effect from its first message
+ * @param peerFaults the simulated faults of the node's links, in effect from its first message
  */
 public record HostEnvironment(
         FatalErrorListener fatal,
         Consumer<String> logLevel,
-        SimulatedPeerFaults cut,
+        SimulatedPeerFaults peerFaults,
         MaintenanceClock clock,
         StartupCatchUpWait catchUp) {}

@@ -24,10 +24,10 @@ final class IdleDetector {
                 || state.site().hasSource()
                 || state.site().getStandbysCount() > 0;
         boolean hasCallers = replication.proposer.pendingCalls() > 0
-                || replication.elsewhere.waiting() > 0
+                || replication.ackTracker.waiting() > 0
                 || replication.gate.hasWaitingReads()
-                || replication.probe.isWanted(nowNanos);
-        if (applied != appliedIndex || hasOtherSites || hasCallers || !replication.link.hasLeader()) {
+                || replication.boundRefresher.isWanted(nowNanos);
+        if (applied != appliedIndex || hasOtherSites || hasCallers || !replication.groupAdapter.hasLeader()) {
             appliedIndex = applied;
             workedNanos = nowNanos;
         }

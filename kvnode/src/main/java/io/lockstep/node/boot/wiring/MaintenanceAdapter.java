@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /** Passes operators' maintenance requests on to the parts that serve them. */
 record MaintenanceAdapter(
         Defragmenter defragmenter,
-        LeadershipTransfers moves,
+        LeadershipTransfers transfers,
         BackupCheckpoints backups,
         ReadGate gate,
         Consumer<String> logLevel,
@@ -40,7 +40,7 @@ record MaintenanceAdapter(
 
     @Override
     public CompletableFuture<Void> moveLeader(long memberId, long deadlineNanos) {
-        return moves.move(memberId, deadlineNanos);
+        return transfers.move(memberId, deadlineNanos);
     }
 
     @Override

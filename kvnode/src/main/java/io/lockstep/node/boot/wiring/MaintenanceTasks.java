@@ -52,7 +52,7 @@ final class MaintenanceTasks implements AutoCloseable {
     final Defragmenter defragmenter;
     final MemberHeapExchange heaps;
     private final AlarmProposer alarms;
-    private final EarlySnapshotTrigger renewal;
+    private final EarlySnapshotTrigger snapshotTrigger;
     private final Optional<AutoCompaction> compaction;
     private final LeaseAgePersister leaseAges;
 
@@ -76,7 +76,8 @@ final class MaintenanceTasks implements AutoCloseable {
         this.state = storage.state;
         this.proposer = replication.proposer;
         var renewing = new SnapshotRenewalAdapter(state, snapshots, ComponentConfigs.keepsLogShort(config));
-        this.renewal = new EarlySnapshotTrigger(renewing::sizes, renewing::renew, thread, storage.clock.nanoTime());
+        this.snapshotTrigger =
+                new EarlySnapshotTrigger(renewing::sizes, renewing::renew, thread, storage.clock.nanoTime());
         this.alarms = new AlarmProposer(storage, replication);
         this.space = new DiskSpaceAdapter(settings, storage, alarms, new DiskSpaceAdapter.Threads(thread, longTasks));
         this.defragmenter = new Defragmenter(state, snapshots, space, longTasks);
@@ -129,7 +130,7 @@ final class MaintenanceTasks implements AutoCloseable {
     }
 
     void onTick(long nowNanos) {
-        renewal.onTick(nowNanos);
+        snapshotTrigger.onTick(nowNanos);
         space.onTick(nowNanos);
         compaction.ifPresent(rule -> rule.onTick(nowNanos));
         leaseAges.onTick(nowNanos, state.site());

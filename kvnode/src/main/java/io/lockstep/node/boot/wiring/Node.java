@@ -85,20 +85,20 @@ public final class Node implements AutoCloseable {
     /** @param isLost whether this node has found its cluster running without it */
     private Running open(boolean isLost) throws IOException, RaftStartException {
         FatalErrorListener listener = (what, cause) -> onFatal(what, cause, isLost);
-        StartupContext setup = new StartupContext(
+        StartupContext context = new StartupContext(
                 config,
                 listener,
                 host.logLevel(),
-                host.cut(),
+                host.peerFaults(),
                 host.clock(),
                 new AdmissionControl(KvException::tooManyRequests),
                 new PrometheusRegistry(),
                 parts);
-        StorageStage storage = new StorageStage(setup, isLost);
-        ReplicationStage replication = new ReplicationStage(setup, storage);
-        BackgroundTasksStage background = new BackgroundTasksStage(setup, storage, replication);
+        StorageStage storage = new StorageStage(context, isLost);
+        ReplicationStage replication = new ReplicationStage(context, storage);
+        BackgroundTasksStage background = new BackgroundTasksStage(context, storage, replication);
         host.catchUp().await(storage, replication);
-        ClientPortStage clients = new ClientPortStage(setup, storage, replication, background);
+        ClientPortStage clients = new ClientPortStage(context, storage, replication, background);
         if (!failed) { // Operators look for the reason in the last line of the log.
             announce(storage, clients);
         }
@@ -181,8 +181,8 @@ public final class Node implements AutoCloseable {
         return running.clients().port.channel();
     }
 
-    public SimulatedPeerFaults cut() {
-        return host.cut();
+    public SimulatedPeerFaults peerFaults() {
+        return host.peerFaults();
     }
 
     public long memberId() {
@@ -217,8 +217,8 @@ public final class Node implements AutoCloseable {
             running.replication().stateMachine.hold(until);
             running.replication().group.hold(until);
             running.replication().clientLoops.hold(until);
-            running.storage().answers.hold(until);
-            running.background().clock.hold(until);
+            running.storage().completionExecutors.hold(until);
+            running.background().scheduler.hold(until);
         }
     }
 

@@ -18,7 +18,7 @@ final class NodeStatusAdapter implements NodeStatus {
     private final RaftGroup group;
     private final ReplicatedState state;
     private final LeaderChangeNotifier leadership;
-    private final RaftGroupAdapter link;
+    private final RaftGroupAdapter groupAdapter;
     private final AlarmMember damaged;
 
     /** The highest term ever reported: clients drop a member whose term decreases. Any thread raises it. */
@@ -31,7 +31,7 @@ final class NodeStatusAdapter implements NodeStatus {
         this.group = replication.group;
         this.state = storage.state;
         this.leadership = replication.leadership;
-        this.link = replication.link;
+        this.groupAdapter = replication.groupAdapter;
         this.damaged = AlarmMember.newBuilder()
                 .setMemberID(storage.identity.memberId())
                 .setAlarm(AlarmType.CORRUPT)
@@ -94,7 +94,7 @@ final class NodeStatusAdapter implements NodeStatus {
 
     @Override
     public boolean isLearner() {
-        return link.isLearner();
+        return groupAdapter.isLearner();
     }
 
     @Override

@@ -49,17 +49,17 @@ final class ReplicationStage {
     final EventLoops clientLoops;
     final RemoteSiteClients site;
     final LocalSiteContext localSiteContext;
-    final SiteLeadershipGuard lead;
+    final SiteLeadershipGuard leadershipGuard;
 
-    final RaftGroupAdapter link;
+    final RaftGroupAdapter groupAdapter;
     final Proposer proposer;
-    final AckAllTracker elsewhere;
+    final AckAllTracker ackTracker;
     final SharedPrefixWaiters shareWaiters;
-    final SiteFencedSubmitter writes;
+    final SiteFencedSubmitter submitter;
 
     final FaultInjectionDecorator.All decorators = FaultInjectionDecorator.All.onClassPath();
     final ReadGate gate;
-    final StalenessBoundRefresher probe;
+    final StalenessBoundRefresher boundRefresher;
 
     final LeaseExpirer expirer;
     final LeaseRenewerAdapter leases;
@@ -73,33 +73,33 @@ final class ReplicationStage {
     /** Set by the starting thread once the members exchange their sizes, and read by any other. */
     volatile Supplier<MemberHeaps> heaps = () -> new MemberHeaps(MemberHeaps.Heap.assumed(""), List.of());
 
-    ReplicationStage(StartupContext setup, StorageStage storage) throws IOException, RaftStartException {
+    ReplicationStage(StartupContext context, StorageStage storage) throws IOException, RaftStartException {
         long startNanos = System.nanoTime();
-        NodeConfig config = setup.config();
-        CloseableStack parts = setup.parts();
+        NodeConfig config = context.config();
+        CloseableStack parts = context.parts();
         long memberId = storage.identity.memberId();
-        CompletionExecutors answers = storage.answers;
+        CompletionExecutors completionExecutors = storage.completionExecutors;
         clock = storage.clock;
 
         clientLoops = parts.opened(EventLoops.forClients());
-        answers.serve(clientLoops::current);
+        completionExecutors.serve(clientLoops::current);
         site = parts.opened(new RemoteSiteClients(config.site(), clientLoops));
 
-        link = new RaftGroupAdapter(memberId, clock);
-        proposer = parts.opened(newProposer(config, storage, setup.admission()));
+        groupAdapter = new RaftGroupAdapter(memberId, clock);
+        proposer = parts.opened(newProposer(config, storage, context.admission()));
 
         double drift = config.maxClockDrift();
         StalenessBound bound = decorators.wrap(new StalenessBound(drift), (each, plain) -> each.bound(plain, drift));
         ReadLimits limits = ReadLimits.of(config.electionTimeout());
-        CommitIndexQuery committed = new CommitIndexQuery(link, limits);
-        ReadPositionQuery question = decorators.<ReadPositionQuery>wrap(committed, FaultInjectionDecorator::question);
+        CommitIndexQuery committed = new CommitIndexQuery(groupAdapter, limits);
+        ReadPositionQuery query = decorators.<ReadPositionQuery>wrap(committed, FaultInjectionDecorator::query);
         SourceRevisionQuery source = new SourceRevisionQuery(site, storage.state::revision, limits.sourceTimeout());
         gate = parts.opened(new ReadGate(
-                new ReadGate.Questions(question, source),
-                answers::forCurrentThread,
+                new ReadGate.Questions(query, source),
+                completionExecutors::forCurrentThread,
                 limits,
                 bound,
-                () -> setup.admission().report("read_barrier", ClientId.NODE)));
+                () -> context.admission().report("read_barrier", ClientId.NODE)));
         BootstrapMarkerFile bootstrap =
                 BootstrapMarkerFile.of(storage.directory, storage.identity, storage.state.revision());
         LocalSiteContext.Setup siteSetup = new LocalSiteContext.Setup(
@@ -111,12 +111,14 @@ final class ReplicationStage {
                 clock,
                 new StandbyCapacity(storage.leaseClock::leases, () -> heaps.get()));
         localSiteContext = new LocalSiteContext(siteSetup, storage::view, proposer::propose, clientLoops::any);
-        lead = parts.opened(new SiteLeadershipGuard(localSiteContext, site, gate::awaitCluster));
-        probe = new StalenessBoundRefresher(gate, bound);
+        leadershipGuard = parts.opened(new SiteLeadershipGuard(localSiteContext, site, gate::awaitCluster));
+        boundRefresher = new StalenessBoundRefresher(gate, bound);
 
-        elsewhere = parts.opened(new AckAllTracker(link::askApplied, config.electionTimeout(), setup.admission()));
-        shareWaiters = new SharedPrefixWaiters(answers.pool(), answers::forCurrentThread, setup.admission());
-        writes = new SiteFencedSubmitter(memberId, proposer, elsewhere, storage.state, lead);
+        ackTracker = parts.opened(
+                new AckAllTracker(groupAdapter::askApplied, config.electionTimeout(), context.admission()));
+        shareWaiters = new SharedPrefixWaiters(
+                completionExecutors.pool(), completionExecutors::forCurrentThread, context.admission());
+        submitter = new SiteFencedSubmitter(memberId, proposer, ackTracker, storage.state, leadershipGuard);
 
         expirer =
                 new LeaseExpirer(storage.leaseClock, this::leadershipOfAllSites, gate::awaitCluster, proposer::propose);
@@ -126,19 +128,19 @@ final class ReplicationStage {
         leadership = new LeaderChangeNotifier(proposer, gate);
         stateMachine = new RaftStateMachineAdapter(
                 storage.state, () -> storage.disks.ofRaft().spareBytes(), storage.disks::hasSpaceForSnapshot);
-        group = parts.opened(startGroup(setup, storage));
-        answers.serve(group.messenger()::currentEventLoop);
-        link.connect(group, proposer, committed, gate);
+        group = parts.opened(startGroup(context, storage));
+        completionExecutors.serve(group.messenger()::currentEventLoop);
+        groupAdapter.connect(group, proposer, committed, gate);
         proposer.start(group.sender());
 
-        LeaseCluster cluster = new LeaseClusterAdapter(group, storage.state, gate, lead);
+        LeaseCluster cluster = new LeaseClusterAdapter(group, storage.state, gate, leadershipGuard);
         leaseAges = new LeaseAgeSync(storage.leaseClock, cluster, config.heartbeatInterval(), startNanos);
-        renewals = new RenewalForwarder(cluster, writes::renew);
+        renewals = new RenewalForwarder(cluster, submitter::renew);
         group.messenger().handle(LeaseAgeSync.KIND, (from, payload) -> leaseAges.answer(System.nanoTime()));
         group.messenger().handle(RenewalForwarder.KIND, (from, payload) -> renewals.answer(payload, System.nanoTime()));
         leases = new LeaseRenewerAdapter(
                 storage.leaseClock,
-                new KeepAliveBatcher(renewals::renew, System::nanoTime, setup.admission()),
+                new KeepAliveBatcher(renewals::renew, System::nanoTime, context.admission()),
                 LeaseRenewerAdapter.minTtlSeconds(config.electionTimeout()));
     }
 
@@ -147,18 +149,22 @@ final class ReplicationStage {
                 storage.identity.memberId(),
                 storage.bootId,
                 ProposerLimits.defaults(config.electionTimeout()),
-                link,
+                groupAdapter,
                 decorators.<FeatureLevelGate>wrap(storage::level, FaultInjectionDecorator::levels),
-                storage.answers::forCurrentThread,
+                storage.completionExecutors::forCurrentThread,
                 admission);
     }
 
-    private RaftGroup startGroup(StartupContext setup, StorageStage storage) throws RaftStartException {
+    private RaftGroup startGroup(StartupContext context, StorageStage storage) throws RaftStartException {
         return RaftGroup.start(
                 ComponentConfigs.raft(
-                        setup.config(), storage.identity, membersOnDisk(storage), storage.directory, setup.cut()),
+                        context.config(),
+                        storage.identity,
+                        membersOnDisk(storage),
+                        storage.directory,
+                        context.peerFaults()),
                 clientLoops,
-                new RaftCallbacks(stateMachine, leadership, setup.fatal(), new RaftGroupMetrics(setup.metrics())));
+                new RaftCallbacks(stateMachine, leadership, context.fatal(), new RaftGroupMetrics(context.metrics())));
     }
 
     private GroupMembers membersOnDisk(StorageStage storage) {
@@ -171,7 +177,7 @@ final class ReplicationStage {
 
     /** Passes on a view's members, site record and shared prefixes. Called during startup, and then by the apply thread. */
     private void onView(ReadView view) {
-        link.onView(view);
+        groupAdapter.onView(view);
         site.onRecord(view.site());
         gate.onSite(view.site());
         shareWaiters.onView(view.shares());
@@ -181,11 +187,11 @@ final class ReplicationStage {
     List<TickScheduler.TickListener> ticked() {
         return List.of(
                 proposer::onTick,
-                nowNanos -> gate.onTick(nowNanos, link.hasLeader()),
-                probe::onTick,
-                elsewhere::onTick,
+                nowNanos -> gate.onTick(nowNanos, groupAdapter.hasLeader()),
+                boundRefresher::onTick,
+                ackTracker::onTick,
                 shareWaiters::onTick,
-                lead::onTick,
+                leadershipGuard::onTick,
                 leaseAges::onTick,
                 expirer::onTick,
                 renewals::onTick,
@@ -197,7 +203,9 @@ final class ReplicationStage {
      * leading site may; a standby gets both from its source.
      */
     private ReplicatedLog.Leadership leadershipOfAllSites() {
-        return site.record().getRole() == SiteRecord.Role.LEADS ? link.leadership() : ReplicatedLog.Leadership.NONE;
+        return site.record().getRole() == SiteRecord.Role.LEADS
+                ? groupAdapter.leadership()
+                : ReplicatedLog.Leadership.NONE;
     }
 
     /** Whether this node leads its cluster, and its cluster is the leading site. */

@@ -46,12 +46,12 @@ final class SharedPrefixAdapter implements LocalSharingNode, ShareLinkReporter {
 
     private final ReplicatedState state;
     private final ReplicationStage replication;
-    private final DiskQuota space;
+    private final DiskQuota quota;
 
-    SharedPrefixAdapter(NodeConfig config, ReplicatedState state, ReplicationStage replication, DiskQuota space) {
+    SharedPrefixAdapter(NodeConfig config, ReplicatedState state, ReplicationStage replication, DiskQuota quota) {
         this.state = state;
         this.replication = replication;
-        this.space = space;
+        this.quota = quota;
         links = new ShareLinkSupervisor(this, config.site(), replication.clientLoops, config.maxClockDrift());
         replication
                 .group
@@ -127,11 +127,11 @@ final class SharedPrefixAdapter implements LocalSharingNode, ShareLinkReporter {
         if (costBytes > 0 && isRaised(AlarmType.NOSPACE)) {
             return rejected(KvError.NO_SPACE);
         }
-        if (costBytes > 0 && !space.hasSpaceFor(costBytes)) {
-            return space.raiseAlarm(deadlineNanos).thenCompose(raised -> rejected(KvError.NO_SPACE));
+        if (costBytes > 0 && !quota.hasSpaceFor(costBytes)) {
+            return quota.raiseAlarm(deadlineNanos).thenCompose(raised -> rejected(KvError.NO_SPACE));
         }
         return replication
-                .writes
+                .submitter
                 .propose(command.setByCluster(true), ClientId.NODE, deadlineNanos)
                 .thenAccept(CommandResult::requireAccepted)
                 .thenCompose(applied -> afterOthers(command));
@@ -144,7 +144,7 @@ final class SharedPrefixAdapter implements LocalSharingNode, ShareLinkReporter {
     private CompletableFuture<List<Long>> afterOthers(Command.Builder command) {
         boolean isBulk = command.hasTendShare() || !command.getMergePage().getComplete();
         return isBulk
-                ? replication.writes.appliedEverywhere(ClientId.NODE, 0, System.nanoTime() + OTHERS_NANOS)
+                ? replication.submitter.appliedEverywhere(ClientId.NODE, 0, System.nanoTime() + OTHERS_NANOS)
                 : CompletableFuture.completedFuture(List.of());
     }
 

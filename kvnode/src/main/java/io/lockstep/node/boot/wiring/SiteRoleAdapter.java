@@ -34,7 +34,7 @@ final class SiteRoleAdapter implements SiteRoleOperations {
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
     private final ReplicationStage replication;
-    private final RoleChangeHandler requests;
+    private final RoleChangeHandler roleChanges;
     private final SourceSitePoller sourcePoller;
     private final TimelineInitializer timelineInitializer;
     private final SourceFollower follower;
@@ -42,7 +42,7 @@ final class SiteRoleAdapter implements SiteRoleOperations {
     SiteRoleAdapter(ReplicationStage replication, SourceFollower follower) {
         this.replication = replication;
         this.follower = follower;
-        requests = new RoleChangeHandler(replication.localSiteContext, replication.site);
+        roleChanges = new RoleChangeHandler(replication.localSiteContext, replication.site);
         sourcePoller =
                 new SourceSitePoller(replication::leads, replication.localSiteContext, replication.site, follower);
         timelineInitializer =
@@ -65,11 +65,13 @@ final class SiteRoleAdapter implements SiteRoleOperations {
 
     @Override
     public SiteStatusResponse.Builder status() {
-        SiteStatusResponse.Builder status =
-                SiteStatusResponse.newBuilder().setFitness(requests.fitness()).addAllWarnings(sourcePoller.warnings());
+        SiteStatusResponse.Builder status = SiteStatusResponse.newBuilder()
+                .setFitness(roleChanges.fitness())
+                .addAllWarnings(sourcePoller.warnings());
         return role() == Role.FOLLOWS
                 ? status.setLink(link())
-                : status.setProblem(role() == Role.LEADS ? replication.lead.problem() : sourcePoller.problem(""));
+                : status.setProblem(
+                        role() == Role.LEADS ? replication.leadershipGuard.problem() : sourcePoller.problem(""));
     }
 
     private SourceLink link() {
@@ -104,27 +106,27 @@ final class SiteRoleAdapter implements SiteRoleOperations {
 
     @Override
     public boolean isFenced() {
-        return replication.lead.isFenced();
+        return replication.leadershipGuard.isFenced();
     }
 
     @Override
     public <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work) {
-        return replication.lead.afterFirstCheck(deadlineNanos, work);
+        return replication.leadershipGuard.afterFirstCheck(deadlineNanos, work);
     }
 
     @Override
     public CompletableFuture<?> confirmRead(CompletableFuture<?> gate) {
-        return replication.lead.read(gate);
+        return replication.leadershipGuard.read(gate);
     }
 
     @Override
     public CompletableFuture<SetSite> follow(FollowSiteRequest request, Consumer<String> warn) {
-        return requests.follow(request, warn);
+        return roleChanges.follow(request, warn);
     }
 
     @Override
     public CompletableFuture<SetSite> yieldTo(Site next) {
-        return requests.yieldTo(next);
+        return roleChanges.yieldTo(next);
     }
 
     @Override
@@ -139,22 +141,22 @@ final class SiteRoleAdapter implements SiteRoleOperations {
 
     @Override
     public SetSite decline(long yieldedEpoch) {
-        return requests.decline(yieldedEpoch);
+        return roleChanges.decline(yieldedEpoch);
     }
 
     @Override
     public SetSite detach() {
-        return requests.detach();
+        return roleChanges.detach();
     }
 
     @Override
     public CompletableFuture<String> leave(Site source) {
-        return requests.leave(source);
+        return roleChanges.leave(source);
     }
 
     @Override
     public SetSite finishUpgrade() {
-        return requests.finishUpgrade();
+        return roleChanges.finishUpgrade();
     }
 
     @Override
@@ -164,7 +166,7 @@ final class SiteRoleAdapter implements SiteRoleOperations {
 
     @Override
     public CompletableFuture<SetSite> register(RegisterSiteRequest request) {
-        return requests.register(request);
+        return roleChanges.register(request);
     }
 
     @Override
@@ -184,7 +186,7 @@ final class SiteRoleAdapter implements SiteRoleOperations {
         metrics.gauge(
                 "lockstep_site_two_leaders",
                 "1 if this site leads, and knows of another one that accepts writes as well.",
-                () -> replication.lead.hasCompetingLeader() ? 1 : 0);
+                () -> replication.leadershipGuard.hasCompetingLeader() ? 1 : 0);
         metrics.gauge(
                 "lockstep_site_connected",
                 "Whether the site that this one follows has answered in the last 5 s; 1 if this site leads.",

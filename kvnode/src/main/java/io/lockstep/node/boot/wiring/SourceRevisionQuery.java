@@ -25,31 +25,31 @@ record SourceRevisionQuery(RemoteSiteClients site, LongSupplier revision, Durati
         SiteRecord record = site.record();
         long own = revision.getAsLong();
         return site.client()
-                .map(client -> client.newest(timeout).thenApply(newest -> {
-                    if (!isFollowed(newest, record) || !mayHave(newest, record, own)) {
+                .map(client -> client.head(timeout).thenApply(head -> {
+                    if (!isFollowed(head, record) || !mayHave(head, record, own)) {
                         // Another store may answer at the source's address. Its revisions can't be compared with this
                         // site's.
                         throw unreachable();
                     }
-                    return new ReadPosition(0, newest.revision());
+                    return new ReadPosition(0, head.revision());
                 }))
                 .orElseGet(() -> CompletableFuture.failedFuture(unreachable()));
     }
 
-    private static boolean isFollowed(SourceHeadRevision newest, SiteRecord record) {
+    private static boolean isFollowed(SourceHeadRevision head, SiteRecord record) {
         long cluster = record.getSource().getClusterId();
         long timeline = SiteRecords.followedTimeline(record);
-        return (cluster == 0 || cluster == newest.clusterId()) && (timeline == 0 || timeline == newest.timeline());
+        return (cluster == 0 || cluster == head.clusterId()) && (timeline == 0 || timeline == head.timeline());
     }
 
     /**
      * Whether the source may have this site's changes, judged by revision and term id. If the source is ahead, the read
      * waits for its changes, which are verified when they arrive.
      */
-    private static boolean mayHave(SourceHeadRevision newest, SiteRecord record, long own) {
+    private static boolean mayHave(SourceHeadRevision head, SiteRecord record, long own) {
         long mark = TermIdLists.at(record.getMarksList(), own);
-        return newest.revision() > own
-                || (newest.revision() == own && (mark == 0 || newest.termId() == 0 || mark == newest.termId()));
+        return head.revision() > own
+                || (head.revision() == own && (mark == 0 || head.termId() == 0 || mark == head.termId()));
     }
 
     private static KvException unreachable() {

@@ -27,7 +27,7 @@ public record StartupCatchUpWait(Duration forLeader, Duration forLog) {
             return;
         }
         long beginNanos = System.nanoTime();
-        while (!replication.link.hasLeader()) {
+        while (!replication.groupAdapter.hasLeader()) {
             if (System.nanoTime() - beginNanos > forLeader.toNanos()) {
                 return;
             }

@@ -12,14 +12,14 @@ import java.util.function.Consumer;
  *
  * @param fatal notified once if the node can't continue
  * @param logLevel changes the level of the process's log
- * @param cut the simulated faults of the links to other members
+ * @param peerFaults the simulated faults of the links to other members
  * @param parts collects everything that is opened, so that the node can close it
  */
 record StartupContext(
         NodeConfig config,
         FatalErrorListener fatal,
         Consumer<String> logLevel,
-        SimulatedPeerFaults cut,
+        SimulatedPeerFaults peerFaults,
         MaintenanceClock clock,
         AdmissionControl admission,
         PrometheusRegistry metrics,

@@ -35,7 +35,7 @@ final class StorageStage {
     /** A random id that distinguishes the commands of this start from those proposed before a restart. */
     final long bootId = new SecureRandom().nextLong();
 
-    final CompletionExecutors answers;
+    final CompletionExecutors completionExecutors;
     final AuthenticationMethods authentication;
     final MaintenanceClock clock;
     final LeaseClock leaseClock;
@@ -44,10 +44,10 @@ final class StorageStage {
     final ReplicatedState state;
     final DataDisks disks;
 
-    StorageStage(StartupContext setup, boolean isLost) throws IOException, RaftStartException {
-        NodeConfig config = setup.config();
-        CloseableStack parts = setup.parts();
-        clock = setup.clock();
+    StorageStage(StartupContext context, boolean isLost) throws IOException, RaftStartException {
+        NodeConfig config = context.config();
+        CloseableStack parts = context.parts();
+        clock = context.clock();
         leaseClock = new LeaseClock(clock::nanoTime);
         ArchiverFactory.check(config);
         UnfinishedRestore.requireNone(config.dataDirectory());
@@ -58,18 +58,18 @@ final class StorageStage {
         NodeTls tls = new NodeTls(config);
         tls.prepare();
         identity = NodeIdentity.of(config, tls.peer(), isLost);
-        answers = parts.opened(new CompletionExecutors());
-        authentication = ComponentConfigs.logIns(
-                config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), clock, setup.admission());
+        completionExecutors = parts.opened(new CompletionExecutors());
+        authentication = ComponentConfigs.authentication(
+                config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), clock, context.admission());
         parts.opened(authentication.passwords());
         watches = parts.opened(new WatchHub(ComponentConfigs.watches(config), this::view));
         events = new ApplyEventDispatcher(
-                leaseClock, authentication.tokens(), watches, new StateMetrics(setup.metrics()));
+                leaseClock, authentication.tokens(), watches, new StateMetrics(context.metrics()));
         state = parts.opened(ReplicatedState.open(ComponentConfigs.state(identity, bootId, directory), events, clock));
         parts.opened(watches); // once more: it must close before the state, but also if that does not open
         disks = new DataDisks(directory, config.upkeep(), state::sizes);
-        StateMetrics.registerKeys(new CallbackMetrics(setup.metrics()), this::view);
-        StateMetrics.registerFiles(new CallbackMetrics(setup.metrics()), state);
+        StateMetrics.registerKeys(new CallbackMetrics(context.metrics()), this::view);
+        StateMetrics.registerFiles(new CallbackMetrics(context.metrics()), state);
     }
 
     private boolean hasFirstRelease() {

@@ -15,18 +15,18 @@ public final class UnsupportedSettings {
     /** Reasons to refuse a first start. */
     private final List<String> unmet = new ArrayList<>();
 
-    public void add(String setting, SettingTreatment treatment, RawSetting given) {
-        String value = given.value().strip();
+    public void add(String setting, SettingTreatment treatment, RawSetting raw) {
+        String value = raw.value().strip();
         if (!(treatment instanceof SettingTreatment.Refused refused)
                 || value.isEmpty()
                 || refused.harmless().contains(value)) {
-            ignored.add(given.written());
+            ignored.add(raw.written());
             return;
         }
         // Don't print secrets. A discovery URL is one, since it contains the cluster's token.
         boolean isSecret = setting.endsWith("password") || setting.equals("discovery");
-        unmet.add(given.place() + ": etcd's " + setting + (isSecret ? "" : " (\"" + value + "\")")
-                + " is not supported: " + refused.advice());
+        unmet.add(raw.place() + ": etcd's " + setting + (isSecret ? "" : " (\"" + value + "\")") + " is not supported: "
+                + refused.advice());
     }
 
     public void addGates(List<String> ignoredGates, List<String> unknownGates, String place) {

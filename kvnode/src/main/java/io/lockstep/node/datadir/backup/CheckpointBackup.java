@@ -37,8 +37,8 @@ public final class CheckpointBackup {
 
     /** Writes a checkpoint as a complete backup. */
     public static void write(Path checkpoint, BackupManifest manifest, OutputStream out) throws IOException {
-        try (BackupStreamer source = new BackupStreamer(checkpoint, manifest)) {
-            for (ByteString piece = source.next(); piece != null; piece = source.next()) {
+        try (BackupStreamer streamer = new BackupStreamer(checkpoint, manifest)) {
+            for (ByteString piece = streamer.next(); piece != null; piece = streamer.next()) {
                 piece.writeTo(out);
             }
         }

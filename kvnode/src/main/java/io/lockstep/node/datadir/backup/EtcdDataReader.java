@@ -68,17 +68,17 @@ public final class EtcdDataReader implements Closeable {
     /** Opens the data, and checks the SHA-256 of a file or the log of a directory. */
     public static EtcdDataReader open(Path path, Digest digest, ReadProgressListener listener) throws IOException {
         boolean isDirectory = Files.isDirectory(path);
-        EtcdDataReader store =
+        EtcdDataReader reader =
                 new EtcdDataReader(path, isDirectory ? databaseIn(memberIn(path)) : EtcdDatabase.open(path));
         try {
             if (isDirectory) {
-                store.openLog(listener);
+                reader.openLog(listener);
             } else {
-                store.checkFile(digest, listener);
+                reader.checkFile(digest, listener);
             }
-            return store;
+            return reader;
         } catch (IOException | RuntimeException e) {
-            store.close();
+            reader.close();
             throw e;
         }
     }

@@ -76,7 +76,7 @@ public final class ClusterRecovery implements AutoCloseable {
 
     private final Path scratch;
     private final Operator operator;
-    private final List<SurvivingReplica> copies = new ArrayList<>();
+    private final List<SurvivingReplica> replicas = new ArrayList<>();
     private @Nullable Archive archive;
     private @Nullable SurvivingReplica archived;
     private long archiveEndRevision;
@@ -92,14 +92,14 @@ public final class ClusterRecovery implements AutoCloseable {
      *
      * @throws IOException with a one-line message for a person
      */
-    public String report(LocalMemberDirectory place) throws IOException {
+    public String report(LocalMemberDirectory memberDirectory) throws IOException {
         try {
-            SurvivingReplica copy = examine(place);
+            SurvivingReplica replica = examine(memberDirectory);
             ReplicaSelector.requireStopped(
-                    copy.report().getName(), copy.report().getPeerUrl(), ClusterRecovery::isListening);
-            ReplicaSelector.requireAddress(copy.report());
-            operator.print(RecoverySummary.describe(copy.report()));
-            return copy.asText();
+                    replica.report().getName(), replica.report().getPeerUrl(), ClusterRecovery::isListening);
+            ReplicaSelector.requireAddress(replica.report());
+            operator.print(RecoverySummary.describe(replica.report()));
+            return replica.asText();
         } catch (ReplicaSelector.Refused | ConfigException | StateOpenException | StorageException e) {
             throw new IOException(ExceptionMessages.of(e), e);
         }
@@ -117,7 +117,7 @@ public final class ClusterRecovery implements AutoCloseable {
     }
 
     /** An archive, which is only read if a choice has to be made. */
-    public record Archive(ArchiveRestoreMode use, Backup state) {}
+    public record Archive(ArchiveRestoreMode mode, Backup state) {}
 
     /** Makes a state from an archive one of the copies that {@link #run} chooses from. */
     public void add(Archive more) {
@@ -137,7 +137,7 @@ public final class ClusterRecovery implements AutoCloseable {
                 archived = SurvivingReplica.of(file, scratch).named(ARCHIVE);
                 Files.delete(file);
             } catch (IOException e) {
-                if (source.use() != ArchiveRestoreMode.FOUND) {
+                if (source.mode() != ArchiveRestoreMode.FOUND) {
                     throw e;
                 }
                 archived = SurvivingReplica.unreadable(ExceptionMessages.of(e)).named(ARCHIVE);
@@ -153,14 +153,14 @@ public final class ClusterRecovery implements AutoCloseable {
      * @param options the command-line options that choose among the copies, each after a space; empty for none
      * @throws IOException with a one-line message for a person
      */
-    public void run(List<LocalMemberDirectory> places, List<Path> files, Set<String> lost, String options)
+    public void run(List<LocalMemberDirectory> memberDirectories, List<Path> files, Set<String> lost, String options)
             throws IOException {
         try {
-            if (places.size() == 1 && join(places.get(0), files, options)) {
+            if (memberDirectories.size() == 1 && join(memberDirectories.get(0), files, options)) {
                 return;
             }
-            for (LocalMemberDirectory place : places) {
-                examine(place);
+            for (LocalMemberDirectory memberDirectory : memberDirectories) {
+                examine(memberDirectory);
             }
             for (Path file : files) {
                 add(SurvivingReplica.of(file, scratch));
@@ -182,7 +182,8 @@ public final class ClusterRecovery implements AutoCloseable {
     }
 
     private ReplicaSelector choose(Set<String> lost) throws IOException {
-        List<CopyReport> reports = copies.stream().map(SurvivingReplica::report).toList();
+        List<CopyReport> reports =
+                replicas.stream().map(SurvivingReplica::report).toList();
         if (archive == null) {
             return new ReplicaSelector(reports, null, lost, ClusterRecovery::isListening);
         }
@@ -191,22 +192,22 @@ public final class ClusterRecovery implements AutoCloseable {
                 ReplicaSelector.requireStopped(copy.getName(), copy.getPeerUrl(), ClusterRecovery::isListening));
         return new ReplicaSelector(
                 reports,
-                new ReplicaSelector.Archived(read(archive).report(), archive.use()),
+                new ReplicaSelector.Archived(read(archive).report(), archive.mode()),
                 lost,
                 ClusterRecovery::isListening);
     }
 
     /** A report of a directory on this machine adds nothing, unless it is outdated. */
-    private SurvivingReplica add(SurvivingReplica copy) {
-        boolean isKnown = copies.stream().anyMatch(other -> content(other).equals(content(copy)));
-        if (!isKnown || copy.data().isPresent()) {
-            copies.add(copy);
+    private SurvivingReplica add(SurvivingReplica replica) {
+        boolean isKnown = replicas.stream().anyMatch(other -> content(other).equals(content(replica)));
+        if (!isKnown || replica.data().isPresent()) {
+            replicas.add(replica);
         }
-        return copy;
+        return replica;
     }
 
-    private static CopyReport content(SurvivingReplica copy) {
-        return copy.report().toBuilder()
+    private static CopyReport content(SurvivingReplica replica) {
+        return replica.report().toBuilder()
                 .clearArguments()
                 .clearSetAside()
                 .clearArchive()
@@ -214,22 +215,22 @@ public final class ClusterRecovery implements AutoCloseable {
                 .build();
     }
 
-    private SurvivingReplica examine(LocalMemberDirectory place) throws IOException {
-        if (Files.notExists(place.directory())) {
-            operator.print("Warning: " + place.directory()
+    private SurvivingReplica examine(LocalMemberDirectory memberDirectory) throws IOException {
+        if (Files.notExists(memberDirectory.directory())) {
+            operator.print("Warning: " + memberDirectory.directory()
                     + " does not exist. If this member still has data, correct the path.");
         }
-        return add(SurvivingReplica.of(place, scratch));
+        return add(SurvivingReplica.of(memberDirectory, scratch));
     }
 
     private List<SurvivingReplica> all() {
-        return Stream.concat(copies.stream(), Stream.ofNullable(archived)).toList();
+        return Stream.concat(replicas.stream(), Stream.ofNullable(archived)).toList();
     }
 
     private OfflineMemberState bestData(ReplicaSelector selector, List<Path> files, String options) throws IOException {
-        for (SurvivingReplica copy : all()) {
-            if (copy.report().equals(selector.best()) && copy.data().isPresent()) {
-                return copy.data().get();
+        for (SurvivingReplica replica : all()) {
+            if (replica.report().equals(selector.best()) && replica.data().isPresent()) {
+                return replica.data().get();
             }
         }
         List<String> names =
@@ -246,12 +247,12 @@ public final class ClusterRecovery implements AutoCloseable {
 
     /** Returns the members on this machine whose reports are not among the files. */
     private List<CopyReport> unreported(List<Path> files) throws IOException {
-        List<SurvivingReplica> own = new ArrayList<>(copies);
-        own.removeIf(copy -> copy.place().isEmpty());
+        List<SurvivingReplica> own = new ArrayList<>(replicas);
+        own.removeIf(replica -> replica.memberDirectory().isEmpty());
         for (Path file : files) {
             if (SurvivingReplica.isReport(file)) {
                 String url = SurvivingReplica.parse(file).getPeerUrl();
-                own.removeIf(copy -> copy.report().getPeerUrl().equals(url));
+                own.removeIf(replica -> replica.report().getPeerUrl().equals(url));
             }
         }
         return own.stream().map(SurvivingReplica::report).toList();
@@ -261,10 +262,13 @@ public final class ClusterRecovery implements AutoCloseable {
         RecoveryPlan plan = plan(selector, data.site());
         String names = selector.newMembers().stream().map(CopyReport::getName).collect(Collectors.joining(", "));
         operator.print("The recovered cluster has a new id, and the members " + names + ".");
-        RecoveryImpactNotes.of(data, plan, copies.get(0).place().orElseThrow().quotaBytes())
+        RecoveryImpactNotes.of(
+                        data,
+                        plan,
+                        replicas.get(0).memberDirectory().orElseThrow().quotaBytes())
                 .forEach(operator::print);
         if (archive != null
-                && archive.use() == ArchiveRestoreMode.EARLIER
+                && archive.mode() == ArchiveRestoreMode.EARLIER
                 && data.site().getRole() == SiteRecord.Role.FOLLOWS) {
             operator.print(
                     "Warning: it gets the later changes again as soon as it reaches that source. For a cluster that"
@@ -274,10 +278,10 @@ public final class ClusterRecovery implements AutoCloseable {
             return;
         }
         boolean isRepeated = false;
-        for (SurvivingReplica copy : copies) {
-            if (copy.place().isPresent()) {
-                isRepeated |= new DirectorySwap(copy.place().get().directory()).isPending();
-                install(copy.place().get(), copy.report(), plan, data::copyInto);
+        for (SurvivingReplica replica : replicas) {
+            if (replica.memberDirectory().isPresent()) {
+                isRepeated |= new DirectorySwap(replica.memberDirectory().get().directory()).isPending();
+                install(replica.memberDirectory().get(), replica.report(), plan, data::copyInto);
             }
         }
         if (plan.getWaitingCount() > 0) {
@@ -302,10 +306,11 @@ public final class ClusterRecovery implements AutoCloseable {
         Instant now = Instant.now();
         RecoveryPlan.Builder plan = RecoveryPlan.newBuilder().setToken(newToken(now));
         selector.newMembers().forEach(place -> plan.addPeerUrls(place.getPeerUrl()));
-        copies.stream()
-                .filter(copy -> copy.place().isEmpty() && copy.data().isEmpty())
-                .forEach(copy ->
-                        plan.addWaiting(copy.report().toBuilder().clearHistory().clearCommitted()));
+        replicas.stream()
+                .filter(replica ->
+                        replica.memberDirectory().isEmpty() && replica.data().isEmpty())
+                .forEach(replica -> plan.addWaiting(
+                        replica.report().toBuilder().clearHistory().clearCommitted()));
         // An etcd that loses nothing is only converted, so its clients can resume their watches.
         boolean isConversion = selector.best().getKind() == CopyReport.Kind.ETCD && selector.losesNothing();
         if (SiteRestoreRules.maySkip(site) && !isConversion) {
@@ -322,7 +327,7 @@ public final class ClusterRecovery implements AutoCloseable {
     }
 
     /** Executes the plan of another machine. Returns false if the files hold no plan that includes this directory. */
-    private boolean join(LocalMemberDirectory place, List<Path> files, String options) throws IOException {
+    private boolean join(LocalMemberDirectory memberDirectory, List<Path> files, String options) throws IOException {
         Optional<RecoveryPlanFile> newest = RecoveryPlanFile.newest(files);
         if (newest.isEmpty()) {
             return false;
@@ -332,17 +337,18 @@ public final class ClusterRecovery implements AutoCloseable {
         if (files.size() > 1) {
             operator.print("The newest of these files is " + file + "; the others are not used.");
         }
-        DirectorySwap directory = new DirectorySwap(place.directory());
+        DirectorySwap directory = new DirectorySwap(memberDirectory.directory());
         if (directory.isRecoveredBy(plan.getToken())) {
             requireNoChoice(file, options);
-            operator.print(place.directory() + " was already recovered from this file, so nothing was changed.");
+            operator.print(
+                    memberDirectory.directory() + " was already recovered from this file, so nothing was changed.");
             return true;
         }
         long fingerprint = DirectorySwap.fingerprint(directory.data());
         Optional<CopyReport> own = plan.getWaitingList().stream()
-                .filter(report -> place.peerUrl().isEmpty()
+                .filter(report -> memberDirectory.peerUrl().isEmpty()
                         ? fingerprint != 0 && report.getFingerprint() == fingerprint
-                        : report.getPeerUrl().equals(place.peerUrl()))
+                        : report.getPeerUrl().equals(memberDirectory.peerUrl()))
                 .findAny();
         if (own.isPresent()) {
             requireNoChoice(file, options);
@@ -354,7 +360,7 @@ public final class ClusterRecovery implements AutoCloseable {
             } else {
                 NativeLibraries.load(scratch);
                 install(
-                        place,
+                        memberDirectory,
                         own.get(),
                         plan,
                         into -> BackupReader.unpack(file, into, false, ReadProgressListener.NONE));
@@ -371,7 +377,8 @@ public final class ClusterRecovery implements AutoCloseable {
         }
     }
 
-    private void install(LocalMemberDirectory place, CopyReport report, RecoveryPlan plan, StateRestorer.Unpacker state)
+    private void install(
+            LocalMemberDirectory memberDirectory, CopyReport report, RecoveryPlan plan, StateRestorer.Unpacker state)
             throws IOException {
         Map<String, HostPort> members = plan.getPeerUrlsList().stream()
                 .collect(Collectors.toMap(url -> url, url -> HostPort.parse("peer-urls", url)));
@@ -385,9 +392,9 @@ public final class ClusterRecovery implements AutoCloseable {
                 skipped > 0,
                 List.of(),
                 StateRestorer.Cause.FORCED);
-        Path old =
-                new DirectorySwap(place.directory()).replace(report.getFingerprint(), plan.getToken(), state, changes);
-        operator.print(report.getName() + " is recovered in " + place.directory()
+        Path old = new DirectorySwap(memberDirectory.directory())
+                .replace(report.getFingerprint(), plan.getToken(), state, changes);
+        operator.print(report.getName() + " is recovered in " + memberDirectory.directory()
                 + (report.getKind() == CopyReport.Kind.EMPTY ? "." : "; its old data is in " + old));
     }
 
@@ -410,9 +417,9 @@ public final class ClusterRecovery implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (SurvivingReplica copy : all()) {
-            if (copy.data().isPresent()) {
-                copy.data().get().close();
+        for (SurvivingReplica replica : all()) {
+            if (replica.data().isPresent()) {
+                replica.data().get().close();
             }
         }
         DurableFiles.delete(scratch);

@@ -32,7 +32,7 @@ final class ReplicaSelector {
     static final String NO_ARCHIVE = "--archive ''";
 
     /** @param report the state that the archive gives, as a backup; or why it can't be read */
-    record Archived(CopyReport report, ArchiveRestoreMode use) {}
+    record Archived(CopyReport report, ArchiveRestoreMode mode) {}
 
     /** Says in one line why nothing is recovered, and what to do. */
     static final class Refused extends RuntimeException {
@@ -90,7 +90,7 @@ final class ReplicaSelector {
         Kind kind = bestOf(named).map(CopyReport::getKind).orElse(Kind.EMPTY);
         // An etcd has never written to an archive, so the settings name a new one.
         if (archive == null
-                || (archive.use() == ArchiveRestoreMode.FOUND && (kind == Kind.BACKUP || kind == Kind.ETCD))) {
+                || (archive.mode() == ArchiveRestoreMode.FOUND && (kind == Kind.BACKUP || kind == Kind.ETCD))) {
             return named;
         }
         if (archive.report().getKind() == Kind.UNREADABLE) {
@@ -98,7 +98,7 @@ final class ReplicaSelector {
                     + " copy, so correct that first. Only if you can't, add " + NO_ARCHIVE);
         }
         List<CopyReport> all = new ArrayList<>(named);
-        all.add(archive.use() == ArchiveRestoreMode.EARLIER ? 0 : all.size(), archive.report());
+        all.add(archive.mode() == ArchiveRestoreMode.EARLIER ? 0 : all.size(), archive.report());
         return all;
     }
 
@@ -157,7 +157,7 @@ final class ReplicaSelector {
     }
 
     private void requireAskedState() {
-        if (archive != null && archive.use() == ArchiveRestoreMode.EARLIER && !isArchive(best)) {
+        if (archive != null && archive.mode() == ArchiveRestoreMode.EARLIER && !isArchive(best)) {
             throw new Refused("--at asks for revision " + archive.report().getRevision() + ", but " + best.getName()
                     + " has later changes, up to revision " + best.getRevision() + ". To go back and lose them, "
                     + toTake(archive.report()) + ". To keep them, give --at latest");
@@ -192,7 +192,7 @@ final class ReplicaSelector {
                 continue;
             }
             if (isArchive(other)) {
-                boolean isFound = archive != null && archive.use() == ArchiveRestoreMode.FOUND;
+                boolean isFound = archive != null && archive.mode() == ArchiveRestoreMode.FOUND;
                 steps.add(isFound ? "add " + NO_ARCHIVE : "give " + NO_ARCHIVE + " in place of the archive's options");
             } else if (other.getKind() == Kind.BACKUP) {
                 steps.add("leave out " + ShellQuoting.of(other.getName()));

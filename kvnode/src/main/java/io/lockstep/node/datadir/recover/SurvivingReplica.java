@@ -32,22 +32,23 @@ import java.util.Optional;
  * One surviving copy of a cluster's data: a data directory, a backup, or the report of a directory on another machine.
  * The caller that reads a copy must close its data.
  *
- * @param place the directory, if it is on this machine
+ * @param memberDirectory the directory, if it is on this machine
  * @param data the state with the whole log applied, if it is on this machine and readable
  */
-record SurvivingReplica(CopyReport report, Optional<LocalMemberDirectory> place, Optional<OfflineMemberState> data) {
+record SurvivingReplica(
+        CopyReport report, Optional<LocalMemberDirectory> memberDirectory, Optional<OfflineMemberState> data) {
     private static final String HEADING = "# A report of \"kv recover\"";
     private static final int MAX_REPORT_BYTES = 1 << 20;
 
     /** @param scratch a folder with space for a copy of the data */
-    static SurvivingReplica of(LocalMemberDirectory place, Path scratch) throws IOException {
-        Path folder = new DirectorySwap(place.directory()).data();
+    static SurvivingReplica of(LocalMemberDirectory memberDirectory, Path scratch) throws IOException {
+        Path folder = new DirectorySwap(memberDirectory.directory()).data();
         CopyReport.Builder report = CopyReport.newBuilder()
-                .addAllArguments(place.arguments())
+                .addAllArguments(memberDirectory.arguments())
                 .setFingerprint(DirectorySwap.fingerprint(folder))
-                .setSetAside(!folder.equals(place.directory()))
-                .setArchive(place.archive().url())
-                .setArchiveKeyFile(place.archive().keyFile())
+                .setSetAside(!folder.equals(memberDirectory.directory()))
+                .setArchive(memberDirectory.archive().url())
+                .setArchiveKeyFile(memberDirectory.archive().keyFile())
                 .setComplete(true);
         Optional<OfflineMemberState> data = Optional.empty();
         try {
@@ -62,10 +63,11 @@ record SurvivingReplica(CopyReport report, Optional<LocalMemberDirectory> place,
                 .filter(member -> member.getId() == report.getMemberId())
                 .findAny()
                 .orElse(FormerMember.getDefaultInstance());
-        String url = place.peerUrl().isEmpty() ? self.getPeerUrl() : place.peerUrl();
-        String name = self.getName().isEmpty() ? place.name() : self.getName();
-        report.setPeerUrl(url).setName(name.isEmpty() ? place.directory().toString() : name);
-        return new SurvivingReplica(report.build(), Optional.of(place), data);
+        String url = memberDirectory.peerUrl().isEmpty() ? self.getPeerUrl() : memberDirectory.peerUrl();
+        String name = self.getName().isEmpty() ? memberDirectory.name() : self.getName();
+        report.setPeerUrl(url)
+                .setName(name.isEmpty() ? memberDirectory.directory().toString() : name);
+        return new SurvivingReplica(report.build(), Optional.of(memberDirectory), data);
     }
 
     private static OfflineMemberState member(Path folder, Path scratch, CopyReport.Builder report) throws IOException {
@@ -122,21 +124,21 @@ record SurvivingReplica(CopyReport report, Optional<LocalMemberDirectory> place,
     private static OfflineMemberState etcd(Path path, Path scratch, CopyReport.Builder report) throws IOException {
         Path own = Files.createTempDirectory(scratch, "etcd");
         NativeLibraries.load(own);
-        try (EtcdDataReader store =
+        try (EtcdDataReader reader =
                 EtcdDataReader.open(path, EtcdDataReader.Digest.REQUIRED, ReadProgressListener.NONE)) {
-            EtcdImport converted = EtcdImport.of(store, own.resolve("converted"), ReadProgressListener.NONE);
-            store.database()
+            EtcdImport converted = EtcdImport.of(reader, own.resolve("converted"), ReadProgressListener.NONE);
+            reader.database()
                     .members()
                     .forEach(m -> add(report, m.getID(), m.getName(), m.getPeerURLsList(), m.getIsLearner()));
-            report.setClusterId(store.clusterId())
+            report.setClusterId(reader.clusterId())
                     .setRevision(converted.manifest().getRevision());
             if (Files.isDirectory(path)) {
                 report.setKind(Kind.ETCD)
-                        .setMemberId(store.memberId())
-                        .setTerm(store.logEnd().term())
-                        .setIndex(store.logEnd().index());
+                        .setMemberId(reader.memberId())
+                        .setTerm(reader.logEnd().term())
+                        .setIndex(reader.logEnd().index());
             }
-            return OfflineMemberState.ofBackup(converted.files(), store.clusterId(), own);
+            return OfflineMemberState.ofBackup(converted.files(), reader.clusterId(), own);
         }
     }
 
@@ -176,7 +178,7 @@ record SurvivingReplica(CopyReport report, Optional<LocalMemberDirectory> place,
     }
 
     SurvivingReplica named(String name) {
-        return new SurvivingReplica(report.toBuilder().setName(name).build(), place, data);
+        return new SurvivingReplica(report.toBuilder().setName(name).build(), memberDirectory, data);
     }
 
     static boolean isReport(Path file) throws IOException {

@@ -101,9 +101,9 @@ public record BackupRestorer(
     private BackupManifest restore(Path file, ReadProgressListener listener) throws IOException {
         if (EtcdDataReader.isAt(file)) {
             EtcdDataReader.Digest digest = skipDigest ? EtcdDataReader.Digest.IGNORED : EtcdDataReader.Digest.REQUIRED;
-            try (EtcdDataReader store = EtcdDataReader.open(file, digest, listener)) {
+            try (EtcdDataReader reader = EtcdDataReader.open(file, digest, listener)) {
                 NativeLibraries.load(directory);
-                return convert(store, listener);
+                return convert(reader, listener);
             }
         }
         BackupReader.Backup backup = BackupSummary.check(file, skipDigest, listener);
@@ -120,9 +120,9 @@ public record BackupRestorer(
         return backup.manifest();
     }
 
-    private BackupManifest convert(EtcdDataReader store, ReadProgressListener listener) throws IOException {
+    private BackupManifest convert(EtcdDataReader reader, ReadProgressListener listener) throws IOException {
         Path scratch = DataDirEntry.BACKUP.in(directory);
-        EtcdImport converted = EtcdImport.of(store, scratch, listener);
+        EtcdImport converted = EtcdImport.of(reader, scratch, listener);
         bootstrapState(converted.digest(), bumpRevisions, converted::moveInto);
         DurableFiles.delete(scratch);
         return converted.manifest();

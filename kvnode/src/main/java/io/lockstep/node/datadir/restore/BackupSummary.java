@@ -22,13 +22,13 @@ record BackupSummary(int hash, long revision, long keys, long sizeBytes) {
             BackupSstVerifier.check(path, listener);
             return of(backup.digest(), backup.manifest(), backup.sizeBytes());
         }
-        try (EtcdDataReader store = EtcdDataReader.open(path, EtcdDataReader.Digest.CHECKED_IF_PRESENT, listener)) {
+        try (EtcdDataReader reader = EtcdDataReader.open(path, EtcdDataReader.Digest.CHECKED_IF_PRESENT, listener)) {
             if (Files.isDirectory(path)) {
-                return withLog(store, listener);
+                return withLog(reader, listener);
             }
-            EtcdDatabase.Summary file = store.database().summary(listener);
+            EtcdDatabase.Summary file = reader.database().summary(listener);
             return new BackupSummary(
-                    file.hash(), file.revision(), file.rows(), store.database().sizeBytes());
+                    file.hash(), file.revision(), file.rows(), reader.database().sizeBytes());
         }
     }
 
@@ -45,12 +45,13 @@ record BackupSummary(int hash, long revision, long keys, long sizeBytes) {
     /**
      * etcd's revision is known only after its log has been applied, so this converts the data in the temporary folder.
      */
-    private static BackupSummary withLog(EtcdDataReader store, ReadProgressListener listener) throws IOException {
+    private static BackupSummary withLog(EtcdDataReader reader, ReadProgressListener listener) throws IOException {
         Path scratch = Files.createTempDirectory("kv-status");
         try {
             NativeLibraries.load(scratch);
-            EtcdImport converted = EtcdImport.of(store, DataDirEntry.STATE.in(scratch), listener);
-            return of(converted.digest(), converted.manifest(), store.database().sizeBytes());
+            EtcdImport converted = EtcdImport.of(reader, DataDirEntry.STATE.in(scratch), listener);
+            return of(
+                    converted.digest(), converted.manifest(), reader.database().sizeBytes());
         } finally {
             DurableFiles.delete(scratch);
         }

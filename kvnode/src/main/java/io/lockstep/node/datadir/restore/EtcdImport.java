@@ -18,10 +18,10 @@ import java.util.stream.Stream;
  */
 public record EtcdImport(Path files, BackupManifest manifest, byte[] digest) {
     /** @param scratch an absent or empty directory with space for the data; the caller deletes it */
-    public static EtcdImport of(EtcdDataReader store, Path scratch, ReadProgressListener listener) throws IOException {
-        EtcdDatabase database = store.database();
+    public static EtcdImport of(EtcdDataReader reader, Path scratch, ReadProgressListener listener) throws IOException {
+        EtcdDatabase database = reader.database();
         try (EtcdImportStateBuilder state =
-                new EtcdImportStateBuilder(scratch, store.clusterId(), database.compactRevision())) {
+                new EtcdImportStateBuilder(scratch, reader.clusterId(), database.compactRevision())) {
             database.changes(state::change, listener);
             listener.progress("reading leases and users", 0, 0);
             database.leases(state::grant);
@@ -39,11 +39,11 @@ public record EtcdImport(Path files, BackupManifest manifest, byte[] digest) {
                         + " leases that etcd has lost: as in etcd, these keys do not expire");
             }
             listener.progress("applying the log", 0, 0);
-            store.replay(state::execute);
+            reader.replay(state::execute);
             listener.progress("writing the state", 0, 0);
             EtcdImportStateBuilder.Result result = state.finish();
             BackupManifest manifest = BackupManifest.newBuilder()
-                    .setClusterId(store.clusterId())
+                    .setClusterId(reader.clusterId())
                     .setStateFormat(result.format())
                     .setRevision(result.revisions().current())
                     .setCompactRevision(result.revisions().compact())

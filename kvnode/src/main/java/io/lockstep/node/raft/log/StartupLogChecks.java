@@ -47,12 +47,12 @@ public final class StartupLogChecks {
         }
     }
 
-    public static void check(GuardedLogStorage log, Path voteDirectory, RequiredLogIndexes facts)
+    public static void check(GuardedLogStorage log, Path voteDirectory, RequiredLogIndexes required)
             throws RaftStartException {
         OptionalLong storedTerm = storedTerm(voteDirectory);
         if (log.isEmpty()
-                && facts.stateAppliedIndex() == 0
-                && facts.snapshotIndex() == 0
+                && required.stateAppliedIndex() == 0
+                && required.snapshotIndex() == 0
                 && log.watermarkIndex() == 0) {
             return;
         }
@@ -60,8 +60,8 @@ public final class StartupLogChecks {
             throw refused("there is a log, a snapshot or state, but no vote file in " + voteDirectory
                     + ": it would be possible to vote twice in one term");
         }
-        checkLength(log, facts);
-        checkEntries(log, facts, storedTerm.getAsLong());
+        checkLength(log, required);
+        checkEntries(log, required, storedTerm.getAsLong());
     }
 
     /** The last entry that the log has, or must have because it was synchronised up to there. */
@@ -69,24 +69,25 @@ public final class StartupLogChecks {
         return Math.max(log.getLastLogIndex(), log.watermarkIndex());
     }
 
-    private static void checkLength(GuardedLogStorage log, RequiredLogIndexes facts) throws RaftStartException {
+    private static void checkLength(GuardedLogStorage log, RequiredLogIndexes required) throws RaftStartException {
         long last = Math.max(log.getLastLogIndex(), log.getFirstLogIndex() - 1);
         if (last < log.watermarkIndex()) {
             throw refused("the log ends at entry " + last + ", but was synchronised up to " + log.watermarkIndex()
                     + ": its tail is lost");
         }
-        long covered = facts.snapshotInstalled() ? Math.max(last, facts.snapshotIndex()) : last;
-        if (covered < facts.stateAppliedIndex()) {
+        long covered = required.snapshotInstalled() ? Math.max(last, required.snapshotIndex()) : last;
+        if (covered < required.stateAppliedIndex()) {
             throw refused("the log ends at entry " + last + ", but the state holds entries up to "
-                    + facts.stateAppliedIndex() + ": the tail of the log is lost");
+                    + required.stateAppliedIndex() + ": the tail of the log is lost");
         }
-        if (covered < facts.snapshotIndex()) {
+        if (covered < required.snapshotIndex()) {
             throw refused("the log ends at entry " + last + ", but this member saved a snapshot up to "
-                    + facts.snapshotIndex() + ": the tail of the log is lost");
+                    + required.snapshotIndex() + ": the tail of the log is lost");
         }
-        if (log.getFirstLogIndex() > facts.snapshotIndex() + 1) {
+        if (log.getFirstLogIndex() > required.snapshotIndex() + 1) {
             throw refused("the log begins at entry " + log.getFirstLogIndex() + ", but the newest snapshot ends at "
-                    + facts.snapshotIndex() + ": the entries between them are missing. If a file of the log was moved"
+                    + required.snapshotIndex()
+                    + ": the entries between them are missing. If a file of the log was moved"
                     + " away, put it back. If not, they are lost");
         }
     }
@@ -94,10 +95,10 @@ public final class StartupLogChecks {
     /**
      * Reads the entries that will be replayed, because a missing or damaged one must be found before this member votes.
      */
-    private static void checkEntries(GuardedLogStorage log, RequiredLogIndexes facts, long storedTerm)
+    private static void checkEntries(GuardedLogStorage log, RequiredLogIndexes required, long storedTerm)
             throws RaftStartException {
         long last = log.getLastLogIndex();
-        long from = Math.max(log.getFirstLogIndex(), Math.min(facts.stateAppliedIndex(), Math.max(last - 1, 0)) + 1);
+        long from = Math.max(log.getFirstLogIndex(), Math.min(required.stateAppliedIndex(), Math.max(last - 1, 0)) + 1);
         for (long index = from; index <= last; index++) {
             LogEntry entry = log.getEntry(index);
             if (entry == null) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class InboundStream implements Connection {
     private final ServerCall<Inbound, byte[]> call;
     private final PeerMember from;
-    private final LinkFaultInjector gate;
+    private final LinkFaultInjector linkFaults;
     private final PeerMetrics metrics;
     private final DelayLine line;
 
@@ -32,14 +32,14 @@ final class InboundStream implements Connection {
     InboundStream(
             ServerCall<Inbound, byte[]> call,
             PeerMember from,
-            LinkFaultInjector gate,
+            LinkFaultInjector linkFaults,
             PeerMetrics metrics,
             ScheduledExecutorService timer) {
         this.call = call;
         this.from = from;
-        this.gate = gate;
+        this.linkFaults = linkFaults;
         this.metrics = metrics;
-        this.line = new DelayLine(this, () -> gate.delayNanos(from.memberId()), timer, call::sendMessage);
+        this.line = new DelayLine(this, () -> linkFaults.delayNanos(from.memberId()), timer, call::sendMessage);
     }
 
     PeerMetrics metrics() {
@@ -52,7 +52,7 @@ final class InboundStream implements Connection {
 
     /** Whether a test has partitioned this member from the peer. */
     boolean isCut() {
-        return !gate.isOpen(from.memberId());
+        return !linkFaults.isOpen(from.memberId());
     }
 
     /** Sends a response. Drops it if the stream has ended, because the peer then fails the request itself. */

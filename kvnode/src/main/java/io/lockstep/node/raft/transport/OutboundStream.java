@@ -76,7 +76,7 @@ final class OutboundStream {
     private final InboundMeter meter = new InboundMeter();
     private final int maxPending;
     private final int maxFrameBytes;
-    private final LinkFaultInjector gate;
+    private final LinkFaultInjector linkFaults;
     private final long peer;
     private final ClientCall<byte[], Inbound> call;
     private final DelayLine line;
@@ -110,11 +110,11 @@ final class OutboundStream {
         this.lane = hello.getLane();
         this.maxPending = config.limits().maxPendingCalls();
         this.maxFrameBytes = config.maxFrameBytes();
-        this.gate = config.port().gate();
+        this.linkFaults = config.port().linkFaults();
         this.peer = hello.getToMember();
         this.call =
                 channel.newCall(FrameCodec.CONNECT, CallOptions.DEFAULT.withStreamTracerFactory(meter.clientTracer()));
-        this.line = new DelayLine(this, () -> gate.delayNanos(peer), owner.timer(), call::sendMessage);
+        this.line = new DelayLine(this, () -> linkFaults.delayNanos(peer), owner.timer(), call::sendMessage);
         call.start(new Listener(), new Metadata());
         call.request(1);
         try {
@@ -142,7 +142,7 @@ final class OutboundStream {
             }
             pending.put(
                     id, new Sent(answer, request instanceof InstallSnapshotRequest, frame.length, System.nanoTime()));
-            if (!gate.isOpen(peer)) {
+            if (!linkFaults.isOpen(peer)) {
                 return; // a simulated partition drops the request: the caller only sees a timeout
             }
             try {
@@ -162,7 +162,7 @@ final class OutboundStream {
     /** Sends a request that gets no response, unless earlier ones are still waiting for the network. */
     synchronized void notify(Message notice) {
         try {
-            if (state == State.OPEN && gate.isOpen(peer) && call.isReady()) {
+            if (state == State.OPEN && linkFaults.isOpen(peer) && call.isReady()) {
                 line.send(FrameCodec.encode(FrameCodec.NO_RESPONSE, notice));
                 owner.metrics().sent(notice.getSerializedSize());
             }
@@ -173,7 +173,7 @@ final class OutboundStream {
 
     synchronized void ping() {
         try {
-            if (state == State.OPEN && gate.isOpen(peer)) {
+            if (state == State.OPEN && linkFaults.isOpen(peer)) {
                 line.send(FrameCodec.encode(FrameCodec.PING, Call.getDefaultInstance()));
             }
         } catch (IllegalStateException cancelled) {
@@ -208,7 +208,7 @@ final class OutboundStream {
 
     /** Fails the requests that have timed out, and returns their number. Called by the timer thread. */
     int expire(long nowNanos) {
-        boolean flows = (meter.pollProgress() || isAssumedToFlow(nowNanos)) && gate.isOpen(peer);
+        boolean flows = (meter.pollProgress() || isAssumedToFlow(nowNanos)) && linkFaults.isOpen(peer);
         if (flows) {
             heard.set(true);
         }
@@ -264,7 +264,7 @@ final class OutboundStream {
     private final class Listener extends ClientCall.Listener<Inbound> {
         @Override
         public void onMessage(Inbound frame) {
-            if (gate.isOpen(peer)) {
+            if (linkFaults.isOpen(peer)) {
                 received(frame);
             }
             call.request(1);

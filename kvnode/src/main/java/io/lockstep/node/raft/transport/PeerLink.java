@@ -220,7 +220,7 @@ final class PeerLink implements OutboundStream.Owner {
     }
 
     private boolean isCut() {
-        return !config.port().gate().isOpen(peer.memberId());
+        return !config.port().linkFaults().isOpen(peer.memberId());
     }
 
     private synchronized boolean givesUpHandshake(PeerConnection connection, long nowNanos) {

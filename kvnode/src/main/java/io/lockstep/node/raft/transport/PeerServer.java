@@ -54,7 +54,7 @@ final class PeerServer implements AutoCloseable {
     private final Requests requests;
     private final ScheduledExecutorService timer;
     private final List<Server> servers = new ArrayList<>();
-    private final LinkFaultInjector gate;
+    private final LinkFaultInjector linkFaults;
     /** The refusals logged so far, so that a retry does not log the same line again. Written by event loops. */
     private final Set<String> loggedRefusals = ConcurrentHashMap.newKeySet();
 
@@ -73,7 +73,7 @@ final class PeerServer implements AutoCloseable {
         this.joins = joins;
         this.requests = requests;
         this.timer = timer;
-        this.gate = config.port().gate();
+        this.linkFaults = config.port().linkFaults();
         try {
             for (RaftConfig.Listener listener : config.port().listeners()) {
                 NettyServerBuilder builder = builder(config, listener, tls);
@@ -202,7 +202,7 @@ final class PeerServer implements AutoCloseable {
                 end(Status.FAILED_PRECONDITION.withDescription("the first frame must be a handshake"));
                 return;
             }
-            if (!gate.isOpen(hello.getFromMember())) {
+            if (!linkFaults.isOpen(hello.getFromMember())) {
                 return; // a simulated partition drops the handshake
             }
             String refusal = handshake.refusal(hello);
@@ -215,7 +215,7 @@ final class PeerServer implements AutoCloseable {
                     return;
                 }
                 call.sendMessage(FrameCodec.encode(0, handshake.accept(hello)));
-                InboundStream accepted = new InboundStream(call, from, gate, requests.metricsOf(from), timer);
+                InboundStream accepted = new InboundStream(call, from, linkFaults, requests.metricsOf(from), timer);
                 stream = accepted;
                 acceptedStreams.put(accepted, meter);
                 dropIfRemoved(accepted); // the timer missed this stream if its member was just removed

@@ -55,7 +55,7 @@ public final class RaftRequestDispatcher extends RaftService {
     private final AppendEntriesRequestProcessor appendEntries;
     private final Map<MessageType, RpcProcessor<?>> processors = new EnumMap<>(MessageType.class);
     private final ThreadPoolExecutor pool;
-    private final FirstEntryAppendFilter start;
+    private final FirstEntryAppendFilter appendFilter;
     private final Runnable onEntriesAppended;
     /** When a leader last sent something. Written by event loops, read by the watchdog. */
     private volatile long heardNanos = System.nanoTime();
@@ -74,9 +74,9 @@ public final class RaftRequestDispatcher extends RaftService {
 
     /** @param onEntriesAppended runs after each AppendEntries, on the same thread; must not block */
     public RaftRequestDispatcher(
-            String groupId, PeerMember self, FirstEntryAppendFilter start, Runnable onEntriesAppended) {
+            String groupId, PeerMember self, FirstEntryAppendFilter appendFilter, Runnable onEntriesAppended) {
         this.groupId = groupId;
-        this.start = start;
+        this.appendFilter = appendFilter;
         this.onEntriesAppended = onEntriesAppended;
         this.selfText = PeerIds.text(self.address());
         this.pool = new ThreadPoolExecutor(
@@ -130,10 +130,10 @@ public final class RaftRequestDispatcher extends RaftService {
         }
         if (!(frame.message() instanceof RpcRequests.AppendEntriesRequest append && beginsWithTheFirstEntry(append))) {
             dispatch(processor, stream, frame);
-        } else if (start.needsSnapshot().getAsBoolean()) {
+        } else if (appendFilter.needsSnapshot().getAsBoolean()) {
             stream.answer(frame.id(), answer(EBUSY, "this member joins with a snapshot"));
         } else {
-            dispatch(processor, stream, new Inbound(frame.id(), frame.type(), start.afterSnapshot(append)));
+            dispatch(processor, stream, new Inbound(frame.id(), frame.type(), appendFilter.afterSnapshot(append)));
         }
     }
 

@@ -47,13 +47,13 @@ public final class Authorization {
 
     private final ReadViewProvider views;
     private final PermissionRecheckGate gate;
-    private final CallerPermissionCheck access;
+    private final CallerPermissionCheck permissionCheck;
     private final Function<RpcCall, Optional<String>> userLookup = this::user;
 
     public Authorization(NodeServices services) {
         this.views = services.views();
         this.gate = new PermissionRecheckGate(services.readGate(), services.admission());
-        this.access = new CallerPermissionCheck(services.authentication());
+        this.permissionCheck = new CallerPermissionCheck(services.authentication());
     }
 
     /** Returns a copy of the method's definition whose handler first checks the access rule. */
@@ -92,7 +92,7 @@ public final class Authorization {
     }
 
     <R> CompletableFuture<R> admitCaller(RpcCall call, Supplier<CompletableFuture<R>> work) {
-        return check(call, view -> access.check(call, view)).thenCompose(admitted -> work.get());
+        return check(call, view -> permissionCheck.check(call, view)).thenCompose(admitted -> work.get());
     }
 
     /** Runs the check, and once more after catching up if it rejects the call. */
@@ -113,7 +113,7 @@ public final class Authorization {
      * @throws KvException.Rejected USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION or PERMISSION_DENIED
      */
     public void checkRead(RpcCall call, ReadView view) {
-        access.check(call, view);
+        permissionCheck.check(call, view);
     }
 
     /**
@@ -122,7 +122,7 @@ public final class Authorization {
      */
     public CompletableFuture<Void> watch(RpcCall call, WatchCreateRequest create) {
         ByteString key = create.getKey().isEmpty() ? FIRST_KEY : create.getKey();
-        return check(call, view -> access.keys(call, view).requireRead(key, create.getRangeEnd()));
+        return check(call, view -> permissionCheck.keys(call, view).requireRead(key, create.getRangeEnd()));
     }
 
     /**
@@ -131,14 +131,14 @@ public final class Authorization {
      * @throws KvException.Rejected the same errors as {@link #checkRead}
      */
     public void read(RpcCall call, ByteString key, ByteString rangeEnd) {
-        inView(view -> access.keys(call, view).requireRead(key, rangeEnd));
+        inView(view -> permissionCheck.keys(call, view).requireRead(key, rangeEnd));
     }
 
     /** Whether a caller that has passed {@link #checkRead} with this view may read all keys with the prefix. */
     public boolean mayReadPrefix(RpcCall call, ReadView view, ByteString prefix) {
         try {
             if (view.permissions().enabled()) {
-                CallerPermissionCheck.requirePrefix(access.keys(call, view), prefix);
+                CallerPermissionCheck.requirePrefix(permissionCheck.keys(call, view), prefix);
             }
             return true;
         } catch (KvException.Rejected denied) {
@@ -149,7 +149,7 @@ public final class Authorization {
     /** Whether a caller that has passed {@link #checkRead} with this view may do everything. */
     public boolean isRoot(RpcCall call, ReadView view) {
         Permissions permissions = view.permissions();
-        return !permissions.enabled() || permissions.isRoot(access.principal(call, permissions));
+        return !permissions.enabled() || permissions.isRoot(permissionCheck.principal(call, permissions));
     }
 
     /**
@@ -157,7 +157,7 @@ public final class Authorization {
      * with the same errors as {@link #checkRead}.
      */
     public CompletableFuture<Void> renew(RpcCall call, long lease) {
-        return check(call, view -> access.keys(call, view).requireLease(lease));
+        return check(call, view -> permissionCheck.keys(call, view).requireLease(lease));
     }
 
     /**
@@ -170,7 +170,7 @@ public final class Authorization {
         }
         return retryAfterCatchUp(call, () -> {
             inView(view -> {
-                Principal principal = access.principal(call, view.permissions());
+                Principal principal = permissionCheck.principal(call, view.permissions());
                 command.setUser(principal.user()).setAuthRevision(principal.authRevision());
                 CommandAuthorizer.check(command, view.permissions(), CallerPermissionCheck.leaseKeys(view));
             });
@@ -183,7 +183,9 @@ public final class Authorization {
         try (ReadView view = views.acquire()) {
             return Optional.of(
                     view.permissions().enabled()
-                            ? access.principal(call, view.permissions()).user()
+                            ? permissionCheck
+                                    .principal(call, view.permissions())
+                                    .user()
                             : "");
         } catch (KvException.Rejected unknown) {
             return Optional.empty();
@@ -220,7 +222,7 @@ public final class Authorization {
             return attempt.get();
         } catch (KvException.Rejected rejected) {
             // An anonymous caller stays rejected, however far this member catches up.
-            if (!REJECTIONS.contains(rejected.error()) || access.isAnonymous(call)) {
+            if (!REJECTIONS.contains(rejected.error()) || permissionCheck.isAnonymous(call)) {
                 throw rejected;
             }
             CompletableFuture<?> open = gate.await(call);

@@ -66,37 +66,37 @@ final class CallerPermissionCheck {
      * Checks the keys of a request that is answered from a view. Other requests that name keys are checked by
      * {@link Authorization}, or when they are applied.
      */
-    private static void checkKeys(@Nullable Message request, RequestAuthorizer access, ReadView view) {
+    private static void checkKeys(@Nullable Message request, RequestAuthorizer authorizer, ReadView view) {
         if (request instanceof RangeRequest range) {
-            access.range(range);
+            authorizer.range(range);
         } else if (request instanceof TxnRequest txn) {
-            access.txn(txn);
+            authorizer.txn(txn);
         } else if (request instanceof LeaseTimeToLiveRequest lease) {
             if (lease.getKeys()) {
-                access.requireLeaseKeysReadable(lease.getID());
+                authorizer.requireLeaseKeysReadable(lease.getID());
             }
         } else if (request instanceof LeaseLeasesRequest) {
             view.leases(table -> {
-                table.all().forEach(lease -> access.requireLeaseKeysReadable(lease.id()));
-                return access;
+                table.all().forEach(lease -> authorizer.requireLeaseKeysReadable(lease.id()));
+                return authorizer;
             });
         } else if (request instanceof PullRequest pull) {
-            requirePrefix(access, pull.getPrefix());
+            requirePrefix(authorizer, pull.getPrefix());
         } else if (request instanceof SharedRowsRequest) {
-            access.requireRead(ByteString.copyFrom(new byte[1]), ByteString.copyFrom(new byte[1]));
+            authorizer.requireRead(ByteString.copyFrom(new byte[1]), ByteString.copyFrom(new byte[1]));
         } else if (request instanceof ResolveRequest resolve) {
-            access.requireRead(resolve.getKey(), ByteString.EMPTY);
+            authorizer.requireRead(resolve.getKey(), ByteString.EMPTY);
         } else if (request instanceof ConflictsRequest conflicts) {
-            access.requireRead(conflicts.getKey(), conflicts.getRangeEnd());
+            authorizer.requireRead(conflicts.getKey(), conflicts.getRangeEnd());
         } else if (request instanceof NextConflictsRequest next) {
-            access.requireRead(next.getKey(), next.getRangeEnd());
+            authorizer.requireRead(next.getKey(), next.getRangeEnd());
         } else {
             throw new KvException.Rejected(KvError.PERMISSION_DENIED);
         }
     }
 
-    static void requirePrefix(RequestAuthorizer access, ByteString prefix) {
-        access.requireRead(prefix, SharedPrefixLookup.rangeEnd(prefix));
+    static void requirePrefix(RequestAuthorizer authorizer, ByteString prefix) {
+        authorizer.requireRead(prefix, SharedPrefixLookup.rangeEnd(prefix));
     }
 
     /** Returns the caller's permissions for keys. Auth must be enabled in the view. */

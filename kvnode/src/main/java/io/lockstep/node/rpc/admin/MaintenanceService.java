@@ -109,7 +109,7 @@ public final class MaintenanceService {
         NodeStatus node = services.status();
         long leader = node.leaderId();
         ClusterFeatureLevel level = node.level();
-        return StatusResponse.newBuilder(services.care().archiveStatus())
+        return StatusResponse.newBuilder(services.maintenance().archiveStatus())
                 .setHeader(header)
                 .setVersion(EtcdApiVersion.SERVER_VERSION)
                 .setLockstepVersion(services.productVersion())
@@ -122,10 +122,10 @@ public final class MaintenanceService {
                 .addAllErrors(errors(node, leader))
                 .setIsLearner(node.isLearner())
                 .setStorageVersion(EtcdApiVersion.CLUSTER_VERSION)
-                .setDbSizeQuota(services.space().quotaBytes())
-                .setSpaceWarning(services.space().warning())
-                .setClockWarning(services.care().clockWarning())
-                .setLogNote(services.care().logNote())
+                .setDbSizeQuota(services.quota().quotaBytes())
+                .setSpaceWarning(services.quota().warning())
+                .setClockWarning(services.maintenance().clockWarning())
+                .setLogNote(services.maintenance().logNote())
                 .addAllSlowMembers(node.slowMembers())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setFeatureLevel(level.inUse())
@@ -181,13 +181,13 @@ public final class MaintenanceService {
 
     /** Rewrites the state's files. Only the client's deadline ends the wait, and the work continues even then. */
     private CompletableFuture<DefragmentResponse> defragment(DefragmentRequest request, RpcCall call) {
-        CompletableFuture<Void> done = services.care().compactFiles();
+        CompletableFuture<Void> done = services.maintenance().compactFiles();
         call.propagateCancellationTo(done);
         return done.thenApply(compacted -> DefragmentResponse.getDefaultInstance());
     }
 
     private CompletableFuture<MoveLeaderResponse> moveLeader(MoveLeaderRequest request, RpcCall call) {
-        return services.care()
+        return services.maintenance()
                 .moveLeader(request.getTargetID(), call.deadlineNanos())
                 .thenApply(moved -> MoveLeaderResponse.getDefaultInstance());
     }

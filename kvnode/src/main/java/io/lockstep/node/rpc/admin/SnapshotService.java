@@ -57,28 +57,28 @@ public final class SnapshotService {
     }
 
     private final class Sending implements StreamListener<SnapshotRequest> {
-        private final BackpressuredStreamSender<SnapshotResponse> answers;
+        private final BackpressuredStreamSender<SnapshotResponse> sender;
         private final RpcCall stream;
 
         Sending(StreamCall<SnapshotResponse> call) {
             this.stream = call.opened();
-            this.answers = new BackpressuredStreamSender<>(call, readPool, PIECES_A_TURN);
+            this.sender = new BackpressuredStreamSender<>(call, readPool, PIECES_A_TURN);
         }
 
         @Override
         public CompletableFuture<?> onRequest(SnapshotRequest request) {
-            answers.sendFrom(stream.awaitPermit(running, 1).thenCompose(SnapshotService.this::open));
+            sender.sendFrom(stream.awaitPermit(running, 1).thenCompose(SnapshotService.this::open));
             return StreamRpc.DONE;
         }
 
         @Override
         public void onReady() {
-            answers.onReady();
+            sender.onReady();
         }
 
         @Override
         public void onEnd() {
-            answers.onEnd();
+            sender.onEnd();
             stream.cancel();
         }
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionException;
  * Validates each write of a batch like a plain call. An invalid write still goes into the log, as a rejection, because
  * another member with other settings or more space may have executed an earlier attempt.
  */
-record BatchValidator(WriteCommandFactory commands, Authorization authorization, DiskQuota space) {
+record BatchValidator(WriteCommandFactory commands, Authorization authorization, DiskQuota quota) {
     CompletableFuture<List<BatchedWrite>> check(List<Write> writes, RpcCall call) {
         if (writes.isEmpty() || writes.size() > BatchMessages.MAX_WRITES) {
             throw new KvException.Rejected(
@@ -45,7 +45,7 @@ record BatchValidator(WriteCommandFactory commands, Authorization authorization,
         try {
             Command.Builder command = commands.of(write, call);
             if (first && write.hasDeleteRange()) {
-                LargeDeleteRangeHandler.allow(command, space, call);
+                LargeDeleteRangeHandler.allow(command, quota, call);
             }
             return authorization.authorizeCommand(command, call).thenCompose(signed -> withinQuota(signed, call));
         } catch (KvException.Rejected invalid) {
@@ -55,8 +55,8 @@ record BatchValidator(WriteCommandFactory commands, Authorization authorization,
 
     private CompletableFuture<BatchedWrite> withinQuota(Command.Builder command, RpcCall call) {
         long costBytes = CommandKind.of(command).costBytes(command);
-        if (costBytes > 0 && !space.hasSpaceFor(costBytes)) {
-            return space.raiseAlarm(call.deadlineNanos())
+        if (costBytes > 0 && !quota.hasSpaceFor(costBytes)) {
+            return quota.raiseAlarm(call.deadlineNanos())
                     .thenApply(raised -> rejected(new KvException.Rejected(KvError.NO_SPACE)));
         }
         return CompletableFuture.completedFuture(BatchedWrite.newBuilder()

@@ -42,7 +42,7 @@ public final class NumberedWriteService {
     private final UpgradeFinishedCheck upgradeCheck;
     private final WriteCommandFactory commands;
     private final Authorization authorization;
-    private final BatchValidator checks;
+    private final BatchValidator validator;
 
     /** Both counters are written by the threads that answer, and read for the metrics. */
     private final LongAdder executed = new LongAdder();
@@ -57,7 +57,7 @@ public final class NumberedWriteService {
         this.upgradeCheck = new UpgradeFinishedCheck(node);
         this.commands = commands;
         this.authorization = new Authorization(node);
-        this.checks = new BatchValidator(commands, authorization, node.space());
+        this.validator = new BatchValidator(commands, authorization, node.quota());
         CallbackMetrics metrics = new CallbackMetrics(node.metrics());
         metrics.counter(
                 "lockstep_numbered_writes_total",
@@ -102,7 +102,7 @@ public final class NumberedWriteService {
 
     private TicketResponse.Builder ticket(SiteRecord site, long timeline) {
         return TicketResponse.newBuilder()
-                .setTicket(RequestIdCodec.ticket(timeline, node.writes().executedBatches()))
+                .setTicket(RequestIdCodec.ticket(timeline, node.submitter().executedBatches()))
                 .setHasStandbys(site.getStandbysCount() > 0);
     }
 
@@ -110,7 +110,7 @@ public final class NumberedWriteService {
         NumberedBatch.Builder batch = RequestIdCodec.numbered(request);
         return upgradeCheck
                 .afterUpgrade(call)
-                .thenCompose(ready -> checks.check(request.getWritesList(), call))
+                .thenCompose(ready -> validator.check(request.getWritesList(), call))
                 .thenCompose(checked -> {
                     Ack ack = commands.ack(request.getWrites(0), call);
                     boolean nothingToConfirm =

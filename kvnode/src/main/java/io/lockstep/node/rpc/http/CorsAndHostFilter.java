@@ -15,14 +15,14 @@ import io.netty.util.ReferenceCountUtil;
 final class CorsAndHostFilter extends ChannelDuplexHandler {
     private final HttpAccessConfig access;
     private final boolean checksHosts;
-    private final HttpRequestHandler connection;
+    private final HttpRequestHandler requestHandler;
     private String origin = "";
     private boolean refused;
 
-    CorsAndHostFilter(HttpAccessConfig access, boolean checksHosts, HttpRequestHandler connection) {
+    CorsAndHostFilter(HttpAccessConfig access, boolean checksHosts, HttpRequestHandler requestHandler) {
         this.access = access;
         this.checksHosts = checksHosts;
-        this.connection = connection;
+        this.requestHandler = requestHandler;
     }
 
     @Override
@@ -31,7 +31,7 @@ final class CorsAndHostFilter extends ChannelDuplexHandler {
             origin = request.headers().get(HttpHeaderNames.ORIGIN, "");
             if (checksHosts && !access.allowsHost(request.headers().get(HttpHeaderNames.HOST, ""))) {
                 refused = true;
-                connection.refuseHost();
+                requestHandler.refuseHost();
             }
         }
         if (refused) {

@@ -26,7 +26,7 @@ final class Http2StreamAsChannel extends AbstractChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
 
     private final ChannelConfig config = new DefaultChannelConfig(this);
-    private final Http2ResponseWriter answer;
+    private final Http2ResponseWriter responseWriter;
     /** The part of the body that the handlers have not read. It is a plain array, which needs no release. */
     private ByteBuf unread = emptyBuffer();
 
@@ -37,10 +37,10 @@ final class Http2StreamAsChannel extends AbstractChannel {
     /** Written by the event loop; read by it, and by the threads that write answers. */
     private volatile boolean open = true;
 
-    Http2StreamAsChannel(Channel connection, Http2ResponseWriter answer) {
+    Http2StreamAsChannel(Channel connection, Http2ResponseWriter responseWriter) {
         super(connection);
-        this.answer = answer;
-        pipeline().addLast(answer);
+        this.responseWriter = responseWriter;
+        pipeline().addLast(responseWriter);
     }
 
     /** Receives a part of the body. Copies it, because it is a slice that would keep the whole socket buffer alive. */
@@ -68,10 +68,10 @@ final class Http2StreamAsChannel extends AbstractChannel {
         unread = emptyBuffer();
         endIsUnread = false;
         releaseHeld();
-        answer.consumed(body.readableBytes());
+        responseWriter.consumed(body.readableBytes());
         // Drop the data if the request has already been answered. A request that was rejected, for example as too slow,
         // must not run when the rest of it arrives.
-        if (!answer.isComplete()) {
+        if (!responseWriter.isComplete()) {
             pipeline().fireChannelRead(last ? new DefaultLastHttpContent(body) : new DefaultHttpContent(body));
         }
     }
@@ -102,7 +102,7 @@ final class Http2StreamAsChannel extends AbstractChannel {
     protected void doClose() {
         open = false;
         releaseHeld();
-        answer.end(requestIsWhole);
+        responseWriter.end(requestIsWhole);
     }
 
     @Override

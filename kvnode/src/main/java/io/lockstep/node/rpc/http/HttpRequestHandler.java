@@ -56,7 +56,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     private static final int JSON_WEIGHT = 4;
 
     private final HttpEndpoint site;
-    private final HttpTimeoutHandler timer;
+    private final HttpTimeoutHandler timeouts;
     private final RequestDecoder requests;
     private final ResponseMemory answers;
     private final long limitNanos;
@@ -67,12 +67,12 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
 
     HttpRequestHandler(
             HttpEndpoint site,
-            HttpTimeoutHandler timer,
+            HttpTimeoutHandler timeouts,
             RequestDecoder requests,
             ResponseMemory answers,
             long limitNanos) {
         this.site = site;
-        this.timer = timer;
+        this.timeouts = timeouts;
         this.requests = requests;
         this.answers = answers;
         this.limitNanos = limitNanos;
@@ -95,7 +95,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             refuse(HttpResponseStatus.BAD_REQUEST);
             return;
         }
-        timer.answering();
+        timeouts.answering();
         answer(
                 ctx,
                 new BufferedHttpRequest(
@@ -112,22 +112,22 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         call.setReservation(answers.open(client, JSON_WEIGHT));
         current = call;
         int bytes = request.body().size();
-        timer.share().isServed(true);
-        timer.share().hold(bytes);
-        CompletableFuture<HttpEndpointResponse> answer;
+        timeouts.share().isServed(true);
+        timeouts.share().hold(bytes);
+        CompletableFuture<HttpEndpointResponse> response;
         try {
-            answer = bytes > SMALL_BYTES && timer.share().refuses(call.clientId())
+            response = bytes > SMALL_BYTES && timeouts.share().refuses(call.clientId())
                     ? CompletableFuture.completedFuture(
                             GatewayErrors.answer(ErrorMapping.of(KvError.TOO_MANY_REQUESTS)))
                     : site.answer(request, call);
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
         HttpMethod method = request.method();
         String path = request.path();
-        answer.whenComplete((done, failure) -> ctx.executor().execute(() -> {
-            timer.share().release(bytes);
-            timer.share().isServed(false);
+        response.whenComplete((done, failure) -> ctx.executor().execute(() -> {
+            timeouts.share().release(bytes);
+            timeouts.share().isServed(false);
             current = null;
             if (done != null) {
                 write(client, call, done, method);
@@ -142,13 +142,13 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         }));
     }
 
-    private void write(HttpReceiver client, RpcCall call, HttpEndpointResponse answer, HttpMethod method) {
+    private void write(HttpReceiver client, RpcCall call, HttpEndpointResponse response, HttpMethod method) {
         ResponseMemory.Reservation memory = Objects.requireNonNull(call.reservation());
         ChannelHandlerContext ctx = client.context();
-        ChunkedJsonSender pieces = answer.pieces();
+        ChunkedJsonSender pieces = response.pieces();
         if (pieces != null) {
             memory.sending(call, LargeResponseSpooler.SENDING_BYTES, pieces.sizeBytes());
-            pieces.start(ctx, client::send, headOfPieces(answer), whole -> {
+            pieces.start(ctx, client::send, headOfPieces(response), whole -> {
                 memory.close();
                 if (whole) {
                     requests.next();
@@ -156,16 +156,16 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             });
             return;
         }
-        FullHttpResponse response = response(answer);
+        FullHttpResponse httpResponse = response(response);
         if (method.equals(HttpMethod.HEAD)) {
-            response = response.replace(Unpooled.EMPTY_BUFFER);
+            httpResponse = httpResponse.replace(Unpooled.EMPTY_BUFFER);
         }
-        int bytes = response.content().readableBytes();
+        int bytes = httpResponse.content().readableBytes();
         memory.sending(call, bytes, bytes);
-        timer.share().hold(bytes);
-        client.send(response).addListener(sent -> {
+        timeouts.share().hold(bytes);
+        client.send(httpResponse).addListener(sent -> {
             memory.close();
-            timer.share().release(bytes);
+            timeouts.share().release(bytes);
         });
         if (ctx.channel().isActive()) {
             requests.next();
@@ -176,22 +176,22 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
      * Builds the head of a long answer. An HTTP/1.0 client does not support chunks, and reads until the connection
      * closes.
      */
-    private HttpResponse headOfPieces(HttpEndpointResponse answer) {
-        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, answer.status());
+    private HttpResponse headOfPieces(HttpEndpointResponse response) {
+        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, response.status());
         allowOrigins(head.headers());
-        answer.headers().forEach(head.headers()::set);
+        response.headers().forEach(head.headers()::set);
         HttpUtil.setTransferEncodingChunked(head, takesChunks);
         return head;
     }
 
-    private static FullHttpResponse response(HttpEndpointResponse answer) {
-        ByteBuf body = Unpooled.wrappedBuffer(answer.body().asReadOnlyByteBuffer());
-        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, answer.status(), body);
-        HttpHeaders headers = response.headers();
+    private static FullHttpResponse response(HttpEndpointResponse response) {
+        ByteBuf body = Unpooled.wrappedBuffer(response.body().asReadOnlyByteBuffer());
+        FullHttpResponse httpResponse = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, response.status(), body);
+        HttpHeaders headers = httpResponse.headers();
         allowOrigins(headers);
-        answer.headers().forEach(headers::set);
+        response.headers().forEach(headers::set);
         headers.set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
-        return response;
+        return httpResponse;
     }
 
     /** Sets the CORS headers that every answer has, as in etcd. A web page may also use Lockstep's own headers. */
@@ -228,9 +228,9 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     }
 
     private void endWith(HttpEndpointResponse last) {
-        FullHttpResponse response = response(last);
-        response.headers().set(HttpHeaderNames.CONNECTION, "close");
-        requests.end(response);
+        FullHttpResponse httpResponse = response(last);
+        httpResponse.headers().set(HttpHeaderNames.CONNECTION, "close");
+        requests.end(httpResponse);
     }
 
     /** Rejects a request that did not arrive completely in time. */

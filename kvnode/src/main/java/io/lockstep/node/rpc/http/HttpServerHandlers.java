@@ -53,16 +53,16 @@ public final class HttpServerHandlers implements AutoCloseable {
     public HttpServerHandlers(
             NodeServices services,
             RpcMethodTable table,
-            AdmissionComponents intake,
+            AdmissionComponents components,
             HttpLimits limits,
             HttpAccessConfig access,
             Executor pool) {
         this.access = access;
-        GatewayRoutes gateway = new GatewayRoutes(table, intake, pool, access.strictJson());
+        GatewayRoutes gateway = new GatewayRoutes(table, components, pool, access.strictJson());
         this.streams = gateway.streams();
         this.pool = pool;
         this.site = new HttpRouter(services, gateway, pool);
-        this.answers = intake.memory();
+        this.answers = components.memory();
         this.limits = limits;
         this.memory = new HttpMemoryLimiter(
                 limits.maxHeldBytes(), new CallbackMetrics(services.metrics()), services.admission());
@@ -73,61 +73,62 @@ public final class HttpServerHandlers implements AutoCloseable {
                 .labelNames("reason")
                 .withoutExemplars()
                 .register(services.metrics());
-        this.callLimitNanos = intake.limitNanos();
+        this.callLimitNanos = components.limitNanos();
     }
 
     /** Appends the HTTP/1 handlers to a connection's pipeline. Must run on its event loop. */
-    public void serveHttp1(ChannelPipeline pipeline, ExposedHttpPaths pages) {
+    public void serveHttp1(ChannelPipeline pipeline, ExposedHttpPaths paths) {
         // TCP keep-alive detects a client that has vanished. Otherwise its watch would stay open as long as no key
         // changes.
         pipeline.channel().config().setOption(ChannelOption.SO_KEEPALIVE, true);
         pipeline.channel().config().setOption(EpollChannelOption.TCP_KEEPIDLE, KEEP_ALIVE_SECONDS);
         pipeline.channel().config().setOption(EpollChannelOption.TCP_KEEPINTVL, KEEP_ALIVE_SECONDS);
         pipeline.addLast(new HttpResponseEncoder());
-        serve(pipeline, pages, isTls(pipeline.channel()));
+        serve(pipeline, paths, isTls(pipeline.channel()));
     }
 
     /**
      * Intercepts the plain HTTP requests of an HTTP/2 connection. Must run on its event loop, before the first frame is
      * read.
      */
-    public void serveHttp2(Channel channel, Http2ConnectionHandler grpc, ExposedHttpPaths pages) {
+    public void serveHttp2(Channel channel, Http2ConnectionHandler grpc, ExposedHttpPaths paths) {
         boolean tls = isTls(channel);
-        PlainHttp2Interceptor.install(channel, grpc, http2Streams, pipeline -> serve(pipeline, pages, tls));
+        PlainHttp2Interceptor.install(channel, grpc, http2Streams, pipeline -> serve(pipeline, paths, tls));
     }
 
     private static boolean isTls(Channel channel) {
         return channel.pipeline().get(SslHandler.class) != null;
     }
 
-    private void serve(ChannelPipeline pipeline, ExposedHttpPaths pages, boolean tls) {
-        HttpTimeoutHandler timer = new HttpTimeoutHandler(limits, memory, ended);
-        RequestDecoder requests = new RequestDecoder(limits, timer);
-        HttpRequestHandler connection = new HttpRequestHandler(only(pages), timer, requests, answers, callLimitNanos);
-        pipeline.addLast(timer);
+    private void serve(ChannelPipeline pipeline, ExposedHttpPaths paths, boolean tls) {
+        HttpTimeoutHandler timeouts = new HttpTimeoutHandler(limits, memory, ended);
+        RequestDecoder requests = new RequestDecoder(limits, timeouts);
+        HttpRequestHandler requestHandler =
+                new HttpRequestHandler(only(paths), timeouts, requests, answers, callLimitNanos);
+        pipeline.addLast(timeouts);
         pipeline.addLast(requests);
         // An address that serves only metrics and health checks skips the Host check. Probes use the pod's IP address,
         // which is not among the allowed hosts.
-        boolean checksHosts = !tls && pages == ExposedHttpPaths.ALL && !access.allowsAllHosts();
+        boolean checksHosts = !tls && paths == ExposedHttpPaths.ALL && !access.allowsAllHosts();
         if (checksHosts || !access.allowsAllOrigins()) {
-            pipeline.addLast(new CorsAndHostFilter(access, checksHosts, connection));
+            pipeline.addLast(new CorsAndHostFilter(access, checksHosts, requestHandler));
         }
         pipeline.addLast(new HttpServerKeepAliveHandler());
         Map<String, StreamingJsonGateway<?, ?>> served =
-                pages == ExposedHttpPaths.ALL && access.gateway() ? streams : Map.of();
+                paths == ExposedHttpPaths.ALL && access.gateway() ? streams : Map.of();
         pipeline.addLast(
-                new StreamingCallInterceptor(served, timer, requests, connection, limits.maxBodyBytes(), pool));
+                new StreamingCallInterceptor(served, timeouts, requests, requestHandler, limits.maxBodyBytes(), pool));
         // An HTTP/2 stream that waits could use up the window that the others of its connection need.
         if (!(pipeline.channel() instanceof Http2StreamAsChannel)) {
-            pipeline.addLast(new LargeBodyPacer(bodies, limits, requests, connection::refuseForOverload));
+            pipeline.addLast(new LargeBodyPacer(bodies, limits, requests, requestHandler::refuseForOverload));
         }
-        pipeline.addLast(connection.bodies(limits.maxBodyBytes()));
-        pipeline.addLast(connection);
+        pipeline.addLast(requestHandler.bodies(limits.maxBodyBytes()));
+        pipeline.addLast(requestHandler);
         connections.add(pipeline.channel());
     }
 
-    private HttpEndpoint only(ExposedHttpPaths pages) {
-        return (request, call) -> pages.has(request.path()) && (access.gateway() || !GatewayRoutes.owns(request.path()))
+    private HttpEndpoint only(ExposedHttpPaths paths) {
+        return (request, call) -> paths.has(request.path()) && (access.gateway() || !GatewayRoutes.owns(request.path()))
                 ? site.answer(request, call)
                 : CompletableFuture.completedFuture(HttpEndpointResponse.notFound());
     }

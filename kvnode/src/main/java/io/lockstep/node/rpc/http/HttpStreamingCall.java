@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class HttpStreamingCall<Q extends Message, R extends Message> {
     private final StreamingJsonGateway<Q, R> gateway;
     private final ChannelHandlerContext ctx;
-    private final HttpTimeoutHandler timer;
+    private final HttpTimeoutHandler timeouts;
     private final Runnable handedOn;
-    private final JsonStreamResponseQueue<R> answers;
+    private final JsonStreamResponseQueue<R> responses;
     private final JsonObjectSplitter objects;
 
     /** The bytes of the body that have been read from the socket but not parsed yet. */
@@ -47,23 +47,23 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
     HttpStreamingCall(
             StreamingJsonGateway<Q, R> gateway,
             ChannelHandlerContext ctx,
-            HttpTimeoutHandler timer,
-            StreamFraming wire,
+            HttpTimeoutHandler timeouts,
+            StreamFraming framing,
             int maxObjectBytes,
             Executor pool,
             Runnable handedOn,
             Runnable answered) {
         this.gateway = gateway;
         this.ctx = ctx;
-        this.timer = timer;
+        this.timeouts = timeouts;
         this.handedOn = handedOn;
         this.unread = ctx.alloc().compositeBuffer();
         this.objects = new JsonObjectSplitter(maxObjectBytes);
-        this.answers =
-                new JsonStreamResponseQueue<>(ctx, wire, pool, timer, gateway.openStreams(), this::ready, answered);
-        answers.setStrict(gateway.isStrictJson() && !ExtensionFieldFilter.areUsedBy(wire.headers()));
-        this.open = gateway.open(answers, wire.headers(), ctx.channel().remoteAddress());
-        long nanos = GrpcTimeout.nanos(wire.headers());
+        this.responses = new JsonStreamResponseQueue<>(
+                ctx, framing, pool, timeouts, gateway.openStreams(), this::ready, answered);
+        responses.setStrict(gateway.isStrictJson() && !ExtensionFieldFilter.areUsedBy(framing.headers()));
+        this.open = gateway.open(responses, framing.headers(), ctx.channel().remoteAddress());
+        long nanos = GrpcTimeout.nanos(framing.headers());
         this.timeout = nanos == GrpcTimeout.NONE
                 ? null
                 : ctx.executor().schedule(() -> close(ErrorMapping.deadlineExceeded()), nanos, TimeUnit.NANOSECONDS);
@@ -103,7 +103,7 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
                     endOfBody(stream);
                     break;
                 }
-                timer.answering();
+                timeouts.answering();
                 take(stream, json);
             }
             if (gateway.takesOneRequest() && requests > 0) {
@@ -116,7 +116,7 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
         unread.discardReadComponents();
         if (unread.isReadable() && stream != null && !stream.call().isOver()) {
             // The client is waiting for this node, so the request timeout must not run.
-            timer.answering();
+            timeouts.answering();
         }
         handedOn.run();
     }
@@ -127,23 +127,23 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
      */
     private void waitForMore() {
         if (bodyComplete) {
-            timer.answering();
+            timeouts.answering();
         } else if (requests == 0 || objects.isWithinObject()) {
-            timer.receiving(ctx, 0);
+            timeouts.receiving(ctx, 0);
         }
     }
 
     private boolean mayTakeOne() {
         return (requests == 0 || !gateway.takesOneRequest())
                 && requestsInHand < gateway.maxOpenRequests()
-                && answers.isReady();
+                && responses.isReady();
     }
 
     private void take(StreamingJsonGateway.Open<Q> stream, ByteString json) {
         requests++;
         requestsInHand++;
         Q request = gateway.parse(json);
-        answers.setStrict(answers.isStrict() && !ExtensionFieldFilter.areUsedBy(request));
+        responses.setStrict(responses.isStrict() && !ExtensionFieldFilter.areUsedBy(request));
         CompletableFuture<?> taken = stream.listener().onRequest(request);
         if (taken.isDone()) {
             requestsInHand--;

@@ -29,9 +29,9 @@ final class JsonStreamResponseQueue<R extends Message> extends QueuedOutlet<R> {
     private static final int FRAMING_BYTES = 3;
 
     private final ChannelHandlerContext ctx;
-    private final StreamFraming wire;
+    private final StreamFraming framing;
     private final Executor pool;
-    private final HttpTimeoutHandler timer;
+    private final HttpTimeoutHandler timeouts;
     private final StreamBuffers buffers;
     private final Runnable ready;
     private final Runnable answered;
@@ -57,17 +57,17 @@ final class JsonStreamResponseQueue<R extends Message> extends QueuedOutlet<R> {
      */
     JsonStreamResponseQueue(
             ChannelHandlerContext ctx,
-            StreamFraming wire,
+            StreamFraming framing,
             Executor pool,
-            HttpTimeoutHandler timer,
+            HttpTimeoutHandler timeouts,
             OpenStreamTracker streams,
             Runnable ready,
             Runnable answered) {
         super(ctx.executor(), streams.bytesForAnother());
         this.ctx = ctx;
-        this.wire = wire;
+        this.framing = framing;
         this.pool = pool;
-        this.timer = timer;
+        this.timeouts = timeouts;
         this.buffers = streams.buffers();
         this.ready = ready;
         this.answered = answered;
@@ -119,7 +119,7 @@ final class JsonStreamResponseQueue<R extends Message> extends QueuedOutlet<R> {
 
     private void writeLines(List<Line> printed) {
         lines.addAll(printed);
-        printed.forEach(line -> timer.share().hold(line.ownBytes));
+        printed.forEach(line -> timeouts.share().hold(line.ownBytes));
         begin(HttpResponseStatus.OK, true);
         writePiece();
     }
@@ -133,7 +133,7 @@ final class JsonStreamResponseQueue<R extends Message> extends QueuedOutlet<R> {
     private ChannelFuture writePiece(ByteBuf text, int bytes) {
         int offset = text.readerIndex();
         ByteBuf piece = ctx.alloc().ioBuffer(bytes + FRAMING_BYTES).writeBytes(text, bytes);
-        return wire.write(ctx, piece, offset, text.writerIndex());
+        return framing.write(ctx, piece, offset, text.writerIndex());
     }
 
     private void written(int bytes, boolean success) {
@@ -143,7 +143,7 @@ final class JsonStreamResponseQueue<R extends Message> extends QueuedOutlet<R> {
             return;
         }
         pieceWritten(bytes);
-        timer.share().release(lines.element().text.isReadable() ? 0 : lines.remove().ownBytes);
+        timeouts.share().release(lines.element().text.isReadable() ? 0 : lines.remove().ownBytes);
         if (lines.isEmpty()) {
             batchWritten();
         } else {
@@ -155,7 +155,7 @@ final class JsonStreamResponseQueue<R extends Message> extends QueuedOutlet<R> {
     public synchronized void close(Status status) {
         later(() -> {
             if (size() > 0 && ctx.channel().isActive()) {
-                timer.draining(ctx);
+                timeouts.draining(ctx);
             }
         });
         super.close(status);
@@ -170,13 +170,13 @@ final class JsonStreamResponseQueue<R extends Message> extends QueuedOutlet<R> {
             byte[] error = utf8(GatewayErrors.line(last));
             var unused = writePiece(Unpooled.wrappedBuffer(error), error.length);
         }
-        ctx.writeAndFlush(wire.end());
+        ctx.writeAndFlush(framing.end());
         answered.run();
     }
 
     @Override
     protected void abort() {
-        lines.forEach(line -> timer.share().release(line.ownBytes));
+        lines.forEach(line -> timeouts.share().release(line.ownBytes));
         lines.clear();
         ctx.close();
     }
@@ -189,7 +189,7 @@ final class JsonStreamResponseQueue<R extends Message> extends QueuedOutlet<R> {
     private void begin(HttpResponseStatus status, boolean hasLines) {
         if (!begun) {
             begun = true;
-            wire.begin(ctx, status, hasLines);
+            framing.begin(ctx, status, hasLines);
         }
     }
 }

@@ -73,12 +73,12 @@ final class PlainHttp2Interceptor extends Http2FrameListenerDecorator {
      */
     static void install(
             Channel connection, Http2ConnectionHandler handler, Semaphore permits, Consumer<ChannelPipeline> handlers) {
-        PlainHttp2Interceptor requests = new PlainHttp2Interceptor(connection, handler, permits, handlers);
-        handler.decoder().frameListener(requests);
+        PlainHttp2Interceptor interceptor = new PlainHttp2Interceptor(connection, handler, permits, handlers);
+        handler.decoder().frameListener(interceptor);
         handler.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
-                Http2StreamAsChannel channel = stream.removeProperty(requests.key);
+                Http2StreamAsChannel channel = stream.removeProperty(interceptor.key);
                 if (channel != null) {
                     permits.release();
                     var unused = channel.close();

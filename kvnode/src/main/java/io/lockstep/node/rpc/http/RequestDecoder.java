@@ -21,7 +21,7 @@ final class RequestDecoder extends HttpRequestDecoder {
     /** How long the connection stays open after its last answer, for a client that is still sending. */
     private static final long LINGER_MILLIS = 1_000;
 
-    private final HttpTimeoutHandler timer;
+    private final HttpTimeoutHandler timeouts;
     private @Nullable ChannelHandlerContext ctx;
 
     /** Whether a complete request has been passed on, so that the next one must stay undecoded. */
@@ -39,11 +39,11 @@ final class RequestDecoder extends HttpRequestDecoder {
     /** Whether the last answer has been written. All further input is dropped. */
     private boolean isOver;
 
-    RequestDecoder(HttpLimits limits, HttpTimeoutHandler timer) {
+    RequestDecoder(HttpLimits limits, HttpTimeoutHandler timeouts) {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(limits.maxRequestLineBytes())
                 .setMaxHeaderSize(limits.maxHeaderBytes()));
-        this.timer = timer;
+        this.timeouts = timeouts;
     }
 
     @Override
@@ -81,7 +81,7 @@ final class RequestDecoder extends HttpRequestDecoder {
     void next() {
         isAnswered = true;
         if (ctx != null) {
-            timer.idle(ctx);
+            timeouts.idle(ctx);
             decodeNext(ctx);
         }
     }
@@ -101,7 +101,7 @@ final class RequestDecoder extends HttpRequestDecoder {
         isWanted = true;
         int bytes = actualReadableBytes();
         if (bytes > 0) {
-            timer.receiving(context, bytes);
+            timeouts.receiving(context, bytes);
             try {
                 channelRead(context, Unpooled.EMPTY_BUFFER);
             } catch (Exception e) {
@@ -140,7 +140,7 @@ final class RequestDecoder extends HttpRequestDecoder {
         }
         ChannelHandlerContext context = ctx;
         isOver = true;
-        timer.answering();
+        timeouts.answering();
         readOrNot(context);
         context.writeAndFlush(last == null ? Unpooled.EMPTY_BUFFER : last).addListener(sent -> {
             if (context.channel() instanceof DuplexChannel duplex

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
     private final Map<String, StreamingJsonGateway<?, ?>> byPath;
-    private final HttpTimeoutHandler timer;
+    private final HttpTimeoutHandler timeouts;
     private final RequestDecoder requests;
-    private final HttpRequestHandler connection;
+    private final HttpRequestHandler requestHandler;
     private final int maxObjectBytes;
     private final Executor pool;
 
@@ -35,15 +35,15 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
 
     StreamingCallInterceptor(
             Map<String, StreamingJsonGateway<?, ?>> byPath,
-            HttpTimeoutHandler timer,
+            HttpTimeoutHandler timeouts,
             RequestDecoder requests,
-            HttpRequestHandler connection,
+            HttpRequestHandler requestHandler,
             int maxObjectBytes,
             Executor pool) {
         this.byPath = byPath;
-        this.timer = timer;
+        this.timeouts = timeouts;
         this.requests = requests;
-        this.connection = connection;
+        this.requestHandler = requestHandler;
         this.maxObjectBytes = maxObjectBytes;
         this.pool = pool;
     }
@@ -60,11 +60,11 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
             upgrade(ctx, toUpgrade, message);
             return;
         }
-        HttpStreamingCall<?, ?> exchange = current;
-        if (exchange == null) {
+        HttpStreamingCall<?, ?> call = current;
+        if (call == null) {
             ctx.fireChannelRead(message);
         } else if (message instanceof HttpContent content) {
-            exchange.onBody(content);
+            call.onBody(content);
         }
     }
 
@@ -77,7 +77,7 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
         StreamingJsonGateway<?, ?> gateway = gateway(request);
         if (part instanceof LastHttpContent && gateway != null) {
             toUpgrade = null;
-            WebSocketStream.upgrade(ctx, request, gateway, timer, connection, maxObjectBytes, pool);
+            WebSocketStream.upgrade(ctx, request, gateway, timeouts, requestHandler, maxObjectBytes, pool);
         }
     }
 
@@ -97,7 +97,7 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
         current = new HttpStreamingCall<>(
                 gateway,
                 ctx,
-                timer,
+                timeouts,
                 ChunkedHttpFraming.of(request),
                 maxObjectBytes,
                 pool,
@@ -126,7 +126,7 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
 
     private void tellLate() {
         if (current == null) {
-            connection.refuseLate();
+            requestHandler.refuseLate();
         } else {
             current.late();
         }
@@ -134,15 +134,15 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        timer.whenLate(this::tellLate);
+        timeouts.whenLate(this::tellLate);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        HttpStreamingCall<?, ?> exchange = current;
+        HttpStreamingCall<?, ?> call = current;
         current = null;
-        if (exchange != null) {
-            exchange.end();
+        if (call != null) {
+            call.end();
         }
         ctx.fireChannelInactive();
     }

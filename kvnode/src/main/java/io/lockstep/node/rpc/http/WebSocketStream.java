@@ -44,11 +44,11 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
      */
     private static final String BEARER = "Bearer";
 
-    private final HttpTimeoutHandler timer;
-    private @Nullable HttpStreamingCall<?, ?> exchange;
+    private final HttpTimeoutHandler timeouts;
+    private @Nullable HttpStreamingCall<?, ?> call;
 
-    private WebSocketStream(HttpTimeoutHandler timer) {
-        this.timer = timer;
+    private WebSocketStream(HttpTimeoutHandler timeouts) {
+        this.timeouts = timeouts;
     }
 
     static boolean isAsked(HttpRequest request) {
@@ -66,8 +66,8 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
             ChannelHandlerContext ctx,
             HttpRequest request,
             StreamingJsonGateway<?, ?> gateway,
-            HttpTimeoutHandler timer,
-            HttpRequestHandler connection,
+            HttpTimeoutHandler timeouts,
+            HttpRequestHandler requestHandler,
             int maxObjectBytes,
             Executor pool) {
         WebSocketServerHandshaker handshaker = new WebSocketServerHandshakerFactory(
@@ -82,11 +82,11 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
             return;
         }
         if (!request.headers().contains(HttpHeaderNames.SEC_WEBSOCKET_KEY)) {
-            connection.refuseUnreadable();
+            requestHandler.refuseUnreadable();
             return;
         }
         ctx.pipeline().remove(HttpServerKeepAliveHandler.class);
-        WebSocketStream stream = new WebSocketStream(timer);
+        WebSocketStream stream = new WebSocketStream(timeouts);
         ctx.pipeline().addAfter(ctx.name(), null, stream);
         ctx.pipeline().addAfter(ctx.name(), null, new WebSocketPingHandler());
         handshaker
@@ -100,7 +100,7 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
                                 request.headers(),
                                 EmptyHttpHeaders.INSTANCE))
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-        ctx.pipeline().remove(connection);
+        ctx.pipeline().remove(requestHandler);
         ChannelHandlerContext own = ctx.pipeline().context(stream);
         ctx.pipeline().remove(ctx.handler());
         stream.begin(own, gateway, new WebSocketFraming(withToken(request.headers())), maxObjectBytes, pool);
@@ -125,14 +125,14 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
     private void begin(
             ChannelHandlerContext ctx,
             StreamingJsonGateway<?, ?> gateway,
-            StreamFraming wire,
+            StreamFraming framing,
             int maxObjectBytes,
             Executor pool) {
         HttpStreamingCall<?, ?> begun = new HttpStreamingCall<>(
-                gateway, ctx, timer, wire, maxObjectBytes, pool, () -> readOrWait(ctx), () -> answered(ctx));
-        exchange = begun;
-        timer.whenLate(begun::late);
-        timer.idle(ctx);
+                gateway, ctx, timeouts, framing, maxObjectBytes, pool, () -> readOrWait(ctx), () -> answered(ctx));
+        call = begun;
+        timeouts.whenLate(begun::late);
+        timeouts.idle(ctx);
         readOrWait(ctx);
     }
 
@@ -140,13 +140,13 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
     protected void channelRead0(ChannelHandlerContext ctx, WebSocketFrame frame) {
         if (frame instanceof CloseWebSocketFrame) {
             ctx.writeAndFlush(frame.retain()).addListener(ChannelFutureListener.CLOSE);
-        } else if (exchange != null && !(frame instanceof PongWebSocketFrame)) {
-            exchange.onBody(new DefaultHttpContent(frame.content().retain()));
+        } else if (call != null && !(frame instanceof PongWebSocketFrame)) {
+            call.onBody(new DefaultHttpContent(frame.content().retain()));
         }
     }
 
     private void readOrWait(ChannelHandlerContext ctx) {
-        ctx.channel().config().setAutoRead(exchange == null || !exchange.hasUnread());
+        ctx.channel().config().setAutoRead(call == null || !call.hasUnread());
     }
 
     private void answered(ChannelHandlerContext ctx) {
@@ -155,8 +155,8 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
     }
 
     private void end() {
-        HttpStreamingCall<?, ?> done = exchange;
-        exchange = null;
+        HttpStreamingCall<?, ?> done = call;
+        call = null;
         if (done != null) {
             done.end();
         }

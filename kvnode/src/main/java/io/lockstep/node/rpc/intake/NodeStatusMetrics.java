@@ -51,7 +51,7 @@ public final class NodeStatusMetrics {
         metrics.gauge(
                 "etcd_server_quota_backend_bytes",
                 "The quota for the size of the state; 0 if there is none.",
-                () -> services.space().quotaBytes());
+                () -> services.quota().quotaBytes());
         GaugeWithCallback.builder()
                 .name("lockstep_alarms")
                 .help("Members with a raised alarm, by alarm.")

@@ -55,7 +55,7 @@ public final class AckLevelWriter {
     private final KeyLengthLimit keyLimit;
     private final NodeServices services;
     private final ResponseHeaderFactory headers;
-    private final CommandSubmitter writes;
+    private final CommandSubmitter submitter;
     private final Authorization authorization;
     private final CrossSiteAckWaiter siteAcks;
     private final GrowthInFlight grants = new GrowthInFlight();
@@ -65,7 +65,7 @@ public final class AckLevelWriter {
         this.keyLimit = new KeyLengthLimit(services.members()::heaps);
         this.services = services;
         this.headers = headers;
-        this.writes = services.writes();
+        this.submitter = services.submitter();
         this.authorization = authorization;
         this.siteAcks = new CrossSiteAckWaiter(services);
     }
@@ -99,15 +99,16 @@ public final class AckLevelWriter {
             command.setCaller(ChangeStamp.shortened(call.caller()));
         }
         CommandKind kind = CommandKind.of(command);
-        writes.requireWritable(kind);
+        submitter.requireWritable(kind);
         // Check the quota here, before proposing. The apply thread checks only the replicated alarm, so that all
         // members decide alike.
         long costBytes = kind.costBytes(command);
-        if (costBytes > 0 && !services.space().hasSpaceFor(costBytes)) {
+        if (costBytes > 0 && !services.quota().hasSpaceFor(costBytes)) {
             return noSpace(call);
         }
         if (ack == Ack.ACK_ACCEPTED) {
-            return writes.accept(command, call.clientId(), call.deadlineNanos())
+            return submitter
+                    .accept(command, call.clientId(), call.deadlineNanos())
                     .thenApply(taken -> new AckedWrite(headers.ofAccepted(services.views()), null));
         }
         if (ack == Ack.ACK_SITES) {
@@ -152,17 +153,17 @@ public final class AckLevelWriter {
         call.phases().enter(Phase.LOG);
         String change = AccessChangeLog.describe(command);
         CompletableFuture<CommandResult> result = change == null
-                ? writes.propose(command, call.clientId(), call.deadlineNanos())
+                ? submitter.propose(command, call.clientId(), call.deadlineNanos())
                 : AccessChangeLog.byClient(
                         SecurityLog.caller(command.getUser(), call),
                         change,
-                        () -> writes.propose(command, call.clientId(), call.deadlineNanos()));
+                        () -> submitter.propose(command, call.clientId(), call.deadlineNanos()));
         call.propagateCancellationTo(result);
         return result;
     }
 
     private <R> CompletableFuture<R> noSpace(RpcCall call) {
-        return services.space().raiseAlarm(call.deadlineNanos()).thenApply(raised -> {
+        return services.quota().raiseAlarm(call.deadlineNanos()).thenApply(raised -> {
             throw new KvException.Rejected(KvError.NO_SPACE);
         });
     }
@@ -178,7 +179,7 @@ public final class AckLevelWriter {
     private CompletableFuture<AckedWrite> awaitAllMembers(AckedWrite here, RpcCall call) {
         call.phases().enter(Phase.OTHERS);
         CompletableFuture<List<Long>> missing =
-                writes.appliedEverywhere(call.clientId(), here.responseBytes(), call.deadlineNanos());
+                submitter.appliedEverywhere(call.clientId(), here.responseBytes(), call.deadlineNanos());
         return missing.thenApply(ids ->
                 new AckedWrite(here.header().toBuilder().addAllAckMissing(ids).build(), here.response()));
     }

@@ -55,11 +55,11 @@ final class CrossSiteAckWaiter {
         }
     }
 
-    private final SharedPrefixWaiters waits;
+    private final SharedPrefixWaiters waiters;
     private final ReadBarrier gate;
 
     CrossSiteAckWaiter(NodeServices services) {
-        this.waits = services.shareWaiters();
+        this.waiters = services.shareWaiters();
         this.gate = services.readGate();
     }
 
@@ -90,7 +90,7 @@ final class CrossSiteAckWaiter {
     }
 
     private List<Share> namedBy(CommandOrBuilder command) {
-        return waits.shares().stream()
+        return waiters.shares().stream()
                 .filter(share ->
                         share.getPeersCount() > 0 && SharedPrefixMatcher.isWrittenBy(share.getPrefix(), command))
                 .toList();
@@ -114,7 +114,7 @@ final class CrossSiteAckWaiter {
      * confirmed.
      */
     private CompletableFuture<AckedWrite> confirmed(AckedWrite here, List<Awaited> peers, RpcCall call) {
-        CompletableFuture<Void> over = waits.await(
+        CompletableFuture<Void> over = waiters.await(
                 new SharedPrefixWaiters.Wait(
                         SharedPrefixWaiters.Kind.WRITE,
                         shares -> peers.stream().noneMatch(peer -> peer.isPending(shares)),
@@ -126,7 +126,7 @@ final class CrossSiteAckWaiter {
     }
 
     private ResponseHeader withMissing(ResponseHeader header, List<Awaited> peers) {
-        List<Share> shares = waits.shares();
+        List<Share> shares = waiters.shares();
         Map<String, Long> clusterIds = new TreeMap<>();
         for (Awaited each : peers) {
             if (!each.hasConfirmed(shares)) {

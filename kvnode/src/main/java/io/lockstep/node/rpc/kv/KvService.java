@@ -45,7 +45,7 @@ public final class KvService {
                     KVGrpc.getRangeMethod().getRequestMarshaller(), new RangeResponseMarshaller())
             .build();
 
-    private final RequestValidator checks;
+    private final RequestValidator validator;
     private final WriteCommandFactory commands;
     private final ReadExecutor reads;
     private final AckLevelWriter writes;
@@ -55,14 +55,15 @@ public final class KvService {
     private final RevisionAtTimeHandler times;
 
     public KvService(WriteCommandFactory commands, ReadExecutor reads, AckLevelWriter writes, NodeServices services) {
-        this.checks = commands.checks();
+        this.validator = commands.validator();
         this.commands = commands;
         this.reads = reads;
         this.writes = writes;
         this.upgradeCheck = new UpgradeFinishedCheck(services);
-        this.log = services.writes();
-        this.largeDeleteRangeHandler = new LargeDeleteRangeHandler(writes, log, services.space());
-        this.times = new RevisionAtTimeHandler(reads, () -> services.care().wallMillis());
+        this.log = services.submitter();
+        this.largeDeleteRangeHandler = new LargeDeleteRangeHandler(writes, log, services.quota());
+        this.times =
+                new RevisionAtTimeHandler(reads, () -> services.maintenance().wallMillis());
     }
 
     public List<RpcDefinition> rpcs() {
@@ -77,15 +78,15 @@ public final class KvService {
     }
 
     private CompletableFuture<EncodedRangeResponse> range(RangeRequest request, RpcCall call) {
-        checks.range(request);
+        validator.range(request);
         ReadExecutor.Cost cost = request.getRangeEnd().isEmpty() ? ReadExecutor.Cost.POINT : ReadExecutor.Cost.RANGE;
         return reads.read(call, ReadConsistency.of(request, call.consistency()), cost, new RangeRead(request));
     }
 
     private record RangeRead(RangeRequest request) implements ReadExecutor.SharedBody<EncodedRangeResponse> {
         @Override
-        public EncodedRangeResponse withHeader(EncodedRangeResponse answer, ResponseHeader header) {
-            return header.equals(answer.header()) ? answer : EncodedRangeResponse.of(header, answer.result());
+        public EncodedRangeResponse withHeader(EncodedRangeResponse response, ResponseHeader header) {
+            return header.equals(response.header()) ? response : EncodedRangeResponse.of(header, response.result());
         }
 
         @Override
@@ -141,7 +142,7 @@ public final class KvService {
 
     private CompletableFuture<PutResponse> put(PutRequest request, RpcCall call) {
         Command.Builder command = commands.put(request, call);
-        Ack ack = checks.ack(request.getAck(), request.getPrevKv(), call.consistency());
+        Ack ack = validator.ack(request.getAck(), request.getPrevKv(), call.consistency());
         return (command.hasTtlLease() ? submitAfterUpgrade(command, ack, call) : writes.submit(command, ack, call))
                 .thenApply(done -> done.responseOr(PutResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
@@ -150,7 +151,7 @@ public final class KvService {
 
     private CompletableFuture<AddResponse> add(AddRequest request, RpcCall call) {
         return submitAfterUpgrade(
-                        commands.add(request, call), checks.ack(request.getAck(), true, call.consistency()), call)
+                        commands.add(request, call), validator.ack(request.getAck(), true, call.consistency()), call)
                 .thenApply(done -> done.responseOr(AddResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());
@@ -162,9 +163,9 @@ public final class KvService {
     }
 
     private CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, RpcCall call) {
-        checks.deleteRange(request);
-        Ack ack = checks.ack(request.getAck(), request.getPrevKv(), call.consistency());
-        checks.size(request);
+        validator.deleteRange(request);
+        Ack ack = validator.ack(request.getAck(), request.getPrevKv(), call.consistency());
+        validator.size(request);
         return largeDeleteRangeHandler
                 .delete(request, ack, call)
                 .thenApply(done -> done.responseOr(DeleteRangeResponse.getDefaultInstance()).toBuilder()
@@ -173,12 +174,12 @@ public final class KvService {
     }
 
     private CompletableFuture<TxnResponse> txn(TxnRequest request, RpcCall call) {
-        checks.txn(request);
+        validator.txn(request);
         if (ReadOnlyTxn.is(request)) {
             return readTxn(request, call);
         }
-        Ack ack = checks.ack(request.getAck(), true, call.consistency());
-        checks.size(request);
+        Ack ack = validator.ack(request.getAck(), true, call.consistency());
+        validator.size(request);
         return writes.submit(Command.newBuilder().setTxn(request), ack, call)
                 .thenApply(done -> done.responseOr(TxnResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())

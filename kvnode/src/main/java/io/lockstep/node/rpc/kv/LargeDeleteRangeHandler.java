@@ -39,17 +39,17 @@ public final class LargeDeleteRangeHandler {
 
     private final AckLevelWriter writes;
     private final CommandSubmitter log;
-    private final DiskQuota space;
+    private final DiskQuota quota;
 
-    LargeDeleteRangeHandler(AckLevelWriter writes, CommandSubmitter log, DiskQuota space) {
+    LargeDeleteRangeHandler(AckLevelWriter writes, CommandSubmitter log, DiskQuota quota) {
         this.writes = writes;
         this.log = log;
-        this.space = space;
+        this.quota = quota;
     }
 
     /** Allows the first write of a batch to become a large deletion. A batch is proposed once, so the apply thread chooses. */
-    public static void allow(Command.Builder deletion, DiskQuota space, RpcCall call) {
-        if (mayBeLarge(deletion.getDeleteRange()) && space.isDiskFreeFor(space.diskBytes(deletion.getDeleteRange()))) {
+    public static void allow(Command.Builder deletion, DiskQuota quota, RpcCall call) {
+        if (mayBeLarge(deletion.getDeleteRange()) && quota.isDiskFreeFor(quota.diskBytes(deletion.getDeleteRange()))) {
             call.extend(TIMEOUT);
             deletion.setDeletionBounds(BOUNDS);
         }
@@ -66,7 +66,7 @@ public final class LargeDeleteRangeHandler {
             return writes.submit(usual, ack, call);
         }
         call.extend(TIMEOUT); // also for the ordinary command: after an unknown outcome, no large one may follow
-        long bytes = space.diskBytes(request);
+        long bytes = quota.diskBytes(request);
         if (bytes > SURELY_LARGE_BYTES && log.allSupport(FEATURE_LEVEL)) {
             return deleteLarge(request, bytes, ack, call);
         }
@@ -84,7 +84,7 @@ public final class LargeDeleteRangeHandler {
                     KvError.COMMAND_CHANGES_TOO_MUCH,
                     "that is possible once every member runs the newest version (kv status names the others)"));
         }
-        if (!space.isDiskFreeFor(bytes)) {
+        if (!quota.isDiskFreeFor(bytes)) {
             return CompletableFuture.failedFuture(new KvException.Failed(
                     KvError.NO_SPACE,
                     "until the next compaction the deleted keys take " + (bytes >> 20)

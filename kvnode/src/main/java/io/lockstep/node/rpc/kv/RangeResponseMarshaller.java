@@ -21,8 +21,8 @@ final class RangeResponseMarshaller implements Marshaller<EncodedRangeResponse> 
     private static final int BUFFER_BYTES = 1024;
 
     @Override
-    public InputStream stream(EncodedRangeResponse answer) {
-        return new AnswerStream(answer);
+    public InputStream stream(EncodedRangeResponse response) {
+        return new AnswerStream(response);
     }
 
     @Override
@@ -32,16 +32,16 @@ final class RangeResponseMarshaller implements Marshaller<EncodedRangeResponse> 
 
     /** The stream of an answer. gRPC asks for its length, and then drains it straight into its own buffers. */
     private static final class AnswerStream extends InputStream implements Drainable, KnownLength {
-        private final EncodedRangeResponse answer;
+        private final EncodedRangeResponse response;
         private final int sizeBytes;
         private boolean drained;
 
         /** The serialised answer. Built only for a reader that does not consume the whole answer in one call. */
         private @Nullable InputStream copy;
 
-        AnswerStream(EncodedRangeResponse answer) {
-            this.answer = answer;
-            this.sizeBytes = answer.sizeBytes();
+        AnswerStream(EncodedRangeResponse response) {
+            this.response = response;
+            this.sizeBytes = response.sizeBytes();
         }
 
         @Override
@@ -59,7 +59,7 @@ final class RangeResponseMarshaller implements Marshaller<EncodedRangeResponse> 
             }
             drained = true;
             CodedOutputStream out = CodedOutputStream.newInstance(target, Math.min(sizeBytes, BUFFER_BYTES));
-            write(answer, out);
+            write(response, out);
             out.flush();
             return sizeBytes;
         }
@@ -73,7 +73,7 @@ final class RangeResponseMarshaller implements Marshaller<EncodedRangeResponse> 
         public int read(byte[] target, int offset, int length) throws IOException {
             if (copy == null && !drained && length >= sizeBytes) {
                 drained = true;
-                write(answer, CodedOutputStream.newInstance(target, offset, sizeBytes));
+                write(response, CodedOutputStream.newInstance(target, offset, sizeBytes));
                 return sizeBytes;
             }
             return copied().read(target, offset, length);
@@ -84,7 +84,7 @@ final class RangeResponseMarshaller implements Marshaller<EncodedRangeResponse> 
                 byte[] bytes = new byte[drained ? 0 : sizeBytes];
                 if (!drained) {
                     try {
-                        write(answer, CodedOutputStream.newInstance(bytes));
+                        write(response, CodedOutputStream.newInstance(bytes));
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -96,9 +96,9 @@ final class RangeResponseMarshaller implements Marshaller<EncodedRangeResponse> 
     }
 
     /** A nested message and a bytes field look the same on the wire, so a serialised KeyValue is written as bytes. */
-    private static void write(EncodedRangeResponse answer, CodedOutputStream out) throws IOException {
-        RangeResult result = answer.result();
-        out.writeMessage(RangeResponse.HEADER_FIELD_NUMBER, answer.header());
+    private static void write(EncodedRangeResponse response, CodedOutputStream out) throws IOException {
+        RangeResult result = response.result();
+        out.writeMessage(RangeResponse.HEADER_FIELD_NUMBER, response.header());
         for (ByteString kv : result.encodedKvs()) {
             out.writeBytes(RangeResponse.KVS_FIELD_NUMBER, kv);
         }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class RangeStreamService {
     private static final int CHUNKS_A_TURN = 4;
 
-    private final RequestValidator checks;
+    private final RequestValidator validator;
     private final ReadExecutor reads;
     private final NodeServices services;
     private final Authorization authorization;
@@ -43,8 +43,9 @@ public final class RangeStreamService {
     /** @param maxValueBytes by how much a chunk's last key may exceed the usual size of a chunk */
     public record Resources(FairExecutor scans, int maxValueBytes) {}
 
-    public RangeStreamService(RequestValidator checks, ReadExecutor reads, NodeServices services, Resources resources) {
-        this.checks = checks;
+    public RangeStreamService(
+            RequestValidator validator, ReadExecutor reads, NodeServices services, Resources resources) {
+        this.validator = validator;
         this.reads = reads;
         this.services = services;
         this.authorization = new Authorization(services);
@@ -57,7 +58,7 @@ public final class RangeStreamService {
 
     private final class Sending implements StreamListener<RangeRequest> {
         private final StreamCall<RangeStreamResponse> call;
-        private final BackpressuredStreamSender<RangeStreamResponse> answers;
+        private final BackpressuredStreamSender<RangeStreamResponse> sender;
 
         private final ResponseMemory.Reservation memory;
 
@@ -67,7 +68,7 @@ public final class RangeStreamService {
         Sending(StreamCall<RangeStreamResponse> call) {
             this.call = call;
             this.memory = Objects.requireNonNull(call.opened().reservation());
-            this.answers = new BackpressuredStreamSender<>(call, this::schedule, CHUNKS_A_TURN);
+            this.sender = new BackpressuredStreamSender<>(call, this::schedule, CHUNKS_A_TURN);
         }
 
         /** Runs a turn of sending once there is a thread, and memory for the largest chunk. */
@@ -97,10 +98,10 @@ public final class RangeStreamService {
         @Override
         public CompletableFuture<?> onRequest(RangeRequest request) {
             CallAdmissionChecks.checkRangeStream(services.status(), request, call.opened());
-            checks.rangeStream(request);
+            validator.rangeStream(request);
             RpcCall read = call.beginRequest();
             start = read;
-            answers.sendFrom(reads.read(
+            sender.sendFrom(reads.read(
                     read,
                     ReadConsistency.of(request, read.consistency()),
                     ReadExecutor.Cost.POINT,
@@ -121,7 +122,7 @@ public final class RangeStreamService {
 
         @Override
         public void onReady() {
-            answers.onReady();
+            sender.onReady();
         }
 
         /** Releases the memory of the last chunk, which the connection has sent or dropped by now. */
@@ -130,7 +131,7 @@ public final class RangeStreamService {
             if (start != null) {
                 start.cancel();
             }
-            answers.onEnd();
+            sender.onEnd();
             call.opened().cancel();
             memory.close();
         }

@@ -26,7 +26,11 @@ import java.util.function.Supplier;
  * <p>The site's role may change while a command is on its way into the log, so the apply thread checks the role again.
  */
 public record SiteFencedSubmitter(
-        long memberId, Proposer proposer, AckAllTracker elsewhere, ReplicatedState state, SiteLeadershipGuard lead)
+        long memberId,
+        Proposer proposer,
+        AckAllTracker ackTracker,
+        ReplicatedState state,
+        SiteLeadershipGuard leadershipGuard)
         implements CommandSubmitter {
     @Override
     public boolean allSupport(int featureLevel) {
@@ -60,7 +64,7 @@ public record SiteFencedSubmitter(
      * holds a lock relies on the answer.
      */
     public CompletableFuture<CommandResult> renew(Command.Builder command, long deadlineNanos) {
-        return lead.write(deadlineNanos, () -> proposer.propose(command, deadlineNanos));
+        return leadershipGuard.write(deadlineNanos, () -> proposer.propose(command, deadlineNanos));
     }
 
     /**
@@ -76,13 +80,15 @@ public record SiteFencedSubmitter(
             // Versions of shared keys get their clock from the command.
             command.setProposerWallMillis(proposer.wallMillis());
         }
-        return changesKeys ? lead.write(deadlineNanos, work) : lead.afterFirstCheck(deadlineNanos, work);
+        return changesKeys
+                ? leadershipGuard.write(deadlineNanos, work)
+                : leadershipGuard.afterFirstCheck(deadlineNanos, work);
     }
 
     @Override
     public CompletableFuture<List<Long>> appliedEverywhere(ClientId client, long answerBytes, long deadlineNanos) {
         try (ReadView view = state.acquireView()) {
-            return elsewhere.await(
+            return ackTracker.await(
                     view.begunIndex(), others(view), new AckAllTracker.Caller(client, answerBytes, deadlineNanos));
         }
     }
@@ -108,6 +114,6 @@ public record SiteFencedSubmitter(
 
     @Override
     public long executedBatches() {
-        return state.writers().position();
+        return state.deduplication().position();
     }
 }

@@ -19,16 +19,16 @@ import java.util.function.LongSupplier;
 public final class WriteCommandFactory {
     private final LeaseCountLimit leaseLimit;
     private final KeyLengthLimit keyLimit;
-    private final RequestValidator checks;
+    private final RequestValidator validator;
     private final NodeServices node;
     private final Authorization authorization;
     private final TtlLeaseAllocator ttlLeaseAllocator = new TtlLeaseAllocator(LeaseService::anyId);
 
     public WriteCommandFactory(
-            RequestValidator checks, NodeServices node, Authorization authorization, LongSupplier grantsInFlight) {
+            RequestValidator validator, NodeServices node, Authorization authorization, LongSupplier grantsInFlight) {
         this.leaseLimit = new LeaseCountLimit(node.members()::heaps, grantsInFlight);
         this.keyLimit = new KeyLengthLimit(node.members()::heaps);
-        this.checks = checks;
+        this.validator = validator;
         this.node = node;
         this.authorization = authorization;
     }
@@ -44,13 +44,13 @@ public final class WriteCommandFactory {
         return switch (write.getRequestCase()) {
             case PUT -> put(write.getPut(), call);
             case DELETE_RANGE -> {
-                checks.deleteRange(write.getDeleteRange());
-                checks.size(write.getDeleteRange());
+                validator.deleteRange(write.getDeleteRange());
+                validator.size(write.getDeleteRange());
                 yield Command.newBuilder().setDeleteRange(write.getDeleteRange());
             }
             case TXN -> {
-                checks.txn(write.getTxn());
-                checks.size(write.getTxn());
+                validator.txn(write.getTxn());
+                validator.size(write.getTxn());
                 yield Command.newBuilder().setTxn(write.getTxn());
             }
             case ADD -> add(write.getAdd(), call);
@@ -70,16 +70,16 @@ public final class WriteCommandFactory {
             throw new KvException.Rejected(
                     KvError.BATCH_INVALID, "ACK_ACCEPTED does not wait for the outcome: use ACK_QUORUM");
         }
-        return checks.ack(BatchMessages.ack(write), true, call.consistency());
+        return validator.ack(BatchMessages.ack(write), true, call.consistency());
     }
 
-    RequestValidator checks() {
-        return checks;
+    RequestValidator validator() {
+        return validator;
     }
 
     Command.Builder put(PutRequest put, RpcCall call) {
-        checks.put(put);
-        checks.size(put);
+        validator.put(put);
+        validator.size(put);
         Command.Builder command = Command.newBuilder().setPut(put);
         return put.getTtl() == 0 ? command : command.setTtlLease(lease(put.getTtl(), put.getSerializedSize(), call));
     }
@@ -108,7 +108,7 @@ public final class WriteCommandFactory {
         if (add.hasMin() && add.hasMax() && add.getMin() > add.getMax()) {
             throw new KvException.Rejected(KvError.BOUNDS_CROSSED, add.getMin() + " is above " + add.getMax());
         }
-        checks.size(add);
+        validator.size(add);
         Command.Builder command = Command.newBuilder().setAdd(add);
         if (add.getTtl() == 0) {
             return command;

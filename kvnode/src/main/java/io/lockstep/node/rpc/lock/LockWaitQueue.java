@@ -51,7 +51,7 @@ public final class LockWaitQueue {
     /** The TTL of the lease that a caller without one gets, as in etcd. Nobody keeps that lease alive. */
     private static final long OWN_LEASE_SECONDS = 60;
 
-    private final RequestValidator checks;
+    private final RequestValidator validator;
     private final AckLevelWriter writes;
     private final ReadExecutor reads;
     private final LeaseService leases;
@@ -65,8 +65,8 @@ public final class LockWaitQueue {
     private final Map<ByteString, LockQueueOrder> orders = new ConcurrentHashMap<>();
 
     public LockWaitQueue(
-            RequestValidator checks, AckLevelWriter writes, ReadExecutor reads, LeaseService leases, Bounds bounds) {
-        this.checks = checks;
+            RequestValidator validator, AckLevelWriter writes, ReadExecutor reads, LeaseService leases, Bounds bounds) {
+        this.validator = validator;
         this.writes = writes;
         this.reads = reads;
         this.leases = leases;
@@ -143,8 +143,8 @@ public final class LockWaitQueue {
 
     CompletableFuture<TxnResponse> txn(TxnRequest.Builder txn, RpcCall call) {
         TxnRequest request = txn.build();
-        checks.txn(request);
-        checks.size(request);
+        validator.txn(request);
+        validator.size(request);
         return writes.submit(Command.newBuilder().setTxn(request), Ack.ACK_QUORUM, call)
                 .thenApply(done -> done.responseOr(TxnResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
@@ -153,7 +153,7 @@ public final class LockWaitQueue {
 
     CompletableFuture<AckLevelWriter.AckedWrite> delete(ByteString key, RpcCall call) {
         DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(key).build();
-        checks.deleteRange(request);
+        validator.deleteRange(request);
         return writes.submit(Command.newBuilder().setDeleteRange(request), Ack.ACK_QUORUM, call);
     }
 

@@ -20,23 +20,23 @@ final class ChunkedResponseSender {
 
     private final GrpcConnection connection;
     private final int stream;
-    private final SpilledResponse answer;
+    private final SpilledResponse response;
     private final Consumer<Status> end;
     private int inMemory;
     private boolean over;
 
     /** @param end receives the call's final status once, unless the answer is cancelled */
-    ChunkedResponseSender(GrpcConnection connection, int stream, SpilledResponse answer, Consumer<Status> end) {
+    ChunkedResponseSender(GrpcConnection connection, int stream, SpilledResponse response, Consumer<Status> end) {
         this.connection = connection;
         this.stream = stream;
-        this.answer = answer;
+        this.response = response;
         this.end = end;
     }
 
     /** Starts sending. The response headers must have been written. */
     void start() {
         ByteBuf head =
-                connection.buffer(GrpcConnection.PREFIX_BYTES).writeByte(0).writeInt(answer.sizeBytes());
+                connection.buffer(GrpcConnection.PREFIX_BYTES).writeByte(0).writeInt(response.sizeBytes());
         write(head);
         next();
     }
@@ -68,7 +68,7 @@ final class ChunkedResponseSender {
     private boolean fill(ByteBuf piece) {
         while (piece.isWritable()) {
             ByteBuffer target = piece.nioBuffer(piece.writerIndex(), piece.writableBytes());
-            int read = answer.read(target);
+            int read = response.read(target);
             if (read < 0) {
                 return false;
             }
@@ -102,7 +102,7 @@ final class ChunkedResponseSender {
     boolean cancel() {
         boolean first = !over;
         over = true;
-        answer.close();
+        response.close();
         return first;
     }
 }

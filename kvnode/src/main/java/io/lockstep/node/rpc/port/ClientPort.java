@@ -87,15 +87,15 @@ public final class ClientPort implements AutoCloseable {
         RpcMethodTable table = exchanged.apply(ClientServicesFactory.table(node, config.limits(), readPool, health));
         openStreams = new OpenStreamTracker(node, config.limits(), new Authorization(node)::user);
         NodeStatusMetrics.register(node, openCalls, openStreams, memory);
-        AdmissionComponents intake = new AdmissionComponents(
+        AdmissionComponents components = new AdmissionComponents(
                 new CallAdmissionChecks(node.status(), node.clusterId()),
                 new RpcMetrics(node.metrics()),
                 openCalls,
                 openStreams,
                 memory,
                 config.limits());
-        services = new GrpcServiceBinder(table, intake);
-        http = new HttpServerHandlers(node, table, intake, config.http(), config.access(), readPool);
+        services = new GrpcServiceBinder(table, components);
+        http = new HttpServerHandlers(node, table, components, config.http(), config.access(), readPool);
         inProcess = new InProcessPort(services.definitions(), loops.any());
         ticks = loops.any()
                 .scheduleWithFixedDelay(
@@ -174,10 +174,10 @@ public final class ClientPort implements AutoCloseable {
     private ProtocolSniffer sniffer(Address address, GrpcHttp2ConnectionHandler grpc) {
         Consumer<ChannelHandlerContext> http1 = ctx -> {
             GrpcProtocolNegotiation.leaveGrpc(ctx.pipeline());
-            http.serveHttp1(ctx.pipeline(), address.pages());
+            http.serveHttp1(ctx.pipeline(), address.paths());
         };
         Consumer<ChannelHandlerContext> http2 = ctx -> {
-            http.serveHttp2(ctx.channel(), grpc, address.pages());
+            http.serveHttp2(ctx.channel(), grpc, address.paths());
             GrpcProtocolNegotiation.becomeGrpc(ctx, grpc, services.direct());
         };
         return new ProtocolSniffer(

@@ -22,9 +22,9 @@ public record ClientPortConfig(
      *
      * @param socket a TCP address or a {@link java.net.UnixDomainSocketAddress}
      * @param grpc whether this address serves gRPC
-     * @param pages the HTTP paths that this address serves
+     * @param paths the HTTP paths that this address serves
      */
-    public record Address(SocketAddress socket, boolean tls, boolean grpc, ExposedHttpPaths pages) {
+    public record Address(SocketAddress socket, boolean tls, boolean grpc, ExposedHttpPaths paths) {
         public Address {
             if (socket instanceof InetSocketAddress tcp && tcp.isUnresolved()) {
                 throw new IllegalArgumentException("listen address " + tcp.getHostString() + " can't be resolved");

@@ -45,7 +45,7 @@ public final class ClientServicesFactory {
     public static RpcMethodTable table(NodeServices node, RpcLimits limits, Executor readPool, HealthService health) {
         ResponseHeaderFactory headers = new ResponseHeaderFactory(node);
         Authorization authorization = new Authorization(node);
-        RequestValidator checks = new RequestValidator(limits);
+        RequestValidator validator = new RequestValidator(limits);
         FairExecutor scans = new FairExecutor(
                 node.admission()
                         .newBudget(
@@ -53,11 +53,11 @@ public final class ClientServicesFactory {
                 readPool);
         ReadExecutor reads = new ReadExecutor(node, headers, authorization, scans);
         AckLevelWriter writes = new AckLevelWriter(node, headers, authorization);
-        WriteCommandFactory commands = new WriteCommandFactory(checks, node, authorization, writes::grantsInFlight);
-        NumberedWriteService batches = new NumberedWriteService(node, reads, writes, commands);
+        WriteCommandFactory commands = new WriteCommandFactory(validator, node, authorization, writes::grantsInFlight);
+        NumberedWriteService numberedWrites = new NumberedWriteService(node, reads, writes, commands);
         LeaseService leases = new LeaseService(commands, writes, reads, headers, authorization, node);
         LockWaitQueue queues = new LockWaitQueue(
-                checks,
+                validator,
                 writes,
                 reads,
                 leases,
@@ -69,21 +69,21 @@ public final class ClientServicesFactory {
                 new RangeStreamService.Resources(scans, limits.requests().maxBytes());
         List<RpcDefinition> rpcs = Stream.of(
                         new KvService(commands, reads, writes, node).rpcs(),
-                        batches.rpcs(),
-                        new RangeStreamService(checks, reads, node, resources).rpcs(),
+                        numberedWrites.rpcs(),
+                        new RangeStreamService(validator, reads, node, resources).rpcs(),
                         new WatchService(node, limits, headers, authorization).rpcs(),
                         leases.rpcs(),
                         new LockService(queues).rpcs(),
                         new ElectionService(queues, node.watches(), headers, authorization).rpcs(),
                         new MaintenanceService(node, reads, writes).rpcs(),
-                        new SnapshotService(node.care()::openBackup, readPool, node.admission()).rpcs(),
+                        new SnapshotService(node.maintenance()::openBackup, readPool, node.admission()).rpcs(),
                         new ClusterService(node, headers, reads, writes).rpcs(),
                         new AuthService(node, reads, writes).rpcs(),
                         new SitesService(node, reads, writes).rpcs(),
-                        new SharesService(node, checks, reads, writes).rpcs(),
+                        new SharesService(node, validator, reads, writes).rpcs(),
                         health.rpcs())
                 .flatMap(List::stream)
-                .map(batches::numbering)
+                .map(numberedWrites::numbering)
                 .map(authorization::guard)
                 .map(new SecurityEventReporter(node)::observed)
                 .map(new SlowCallLogger(authorization, limits.slow())::timed)

@@ -20,13 +20,13 @@ import java.util.Map;
 /** Converts the {@link RpcMethodTable} to gRPC's service definitions. */
 final class GrpcServiceBinder {
     private final RpcMethodTable table;
-    private final AdmissionComponents intake;
+    private final AdmissionComponents components;
     private final RequestArrivalTimeouts requestArrivalTimeouts = new RequestArrivalTimeouts();
     private final Map<AsciiString, UnaryMethod<?, ?>> direct = new HashMap<>();
 
-    GrpcServiceBinder(RpcMethodTable table, AdmissionComponents intake) {
+    GrpcServiceBinder(RpcMethodTable table, AdmissionComponents components) {
         this.table = table;
-        this.intake = intake;
+        this.components = components;
         addDirect(KVGrpc.getServiceDescriptor());
         addDirect(WritesGrpc.getServiceDescriptor());
     }
@@ -35,7 +35,7 @@ final class GrpcServiceBinder {
         for (MethodDescriptor<?, ?> method : service.getMethods()) {
             UnaryRpc<?, ?> rpc = table.find(method.getFullMethodName());
             if (rpc != null) {
-                direct.put(AsciiString.of("/" + method.getFullMethodName()), new UnaryMethod<>(rpc, intake));
+                direct.put(AsciiString.of("/" + method.getFullMethodName()), new UnaryMethod<>(rpc, components));
             }
         }
     }
@@ -82,11 +82,11 @@ final class GrpcServiceBinder {
                 : rpc.method();
         definition.addMethod(
                 RequestParsingListener.unparsed(method),
-                new UnaryCallHandler<>(new UnaryMethod<>(rpc, intake), requestArrivalTimeouts));
+                new UnaryCallHandler<>(new UnaryMethod<>(rpc, components), requestArrivalTimeouts));
     }
 
     private <Q extends Message, R extends Message> void addStream(
             ServerServiceDefinition.Builder definition, StreamRpc<Q, R> rpc) {
-        definition.addMethod(RequestParsingListener.unparsed(rpc.method()), new StreamCallHandler<>(rpc, intake));
+        definition.addMethod(RequestParsingListener.unparsed(rpc.method()), new StreamCallHandler<>(rpc, components));
     }
 }

@@ -34,13 +34,13 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
     private final ResponseMemory memory;
     private final long limitNanos;
 
-    StreamCallHandler(StreamRpc<Q, R> rpc, AdmissionComponents intake) {
+    StreamCallHandler(StreamRpc<Q, R> rpc, AdmissionComponents components) {
         this.rpc = rpc;
-        this.admission = intake.admission();
-        this.metrics = intake.metrics().of(rpc.method());
-        this.openStreams = intake.openStreams();
-        this.memory = intake.memory();
-        this.limitNanos = intake.limitNanos();
+        this.admission = components.admission();
+        this.metrics = components.metrics().of(rpc.method());
+        this.openStreams = components.openStreams();
+        this.memory = components.memory();
+        this.limitNanos = components.limitNanos();
     }
 
     @Override

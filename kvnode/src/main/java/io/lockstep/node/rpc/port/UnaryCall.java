@@ -40,18 +40,18 @@ final class UnaryCall<Q extends Message, R> {
     /** Event loop only, as are the next two. */
     private boolean over;
 
-    private @Nullable ChunkedResponseSender pieces;
+    private @Nullable ChunkedResponseSender chunkedSender;
     private Budget.@Nullable Permit requestMemory;
 
     UnaryCall(UnaryMethod<Q, R> method, RpcCall call, UnaryReply<R> reply, Runnable onEnd) {
         this.rpc = method.rpc();
-        this.admission = method.intake().admission();
+        this.admission = method.components().admission();
         this.metrics = method.metrics();
-        this.openCalls = method.intake().openCalls();
+        this.openCalls = method.components().openCalls();
         this.onEnd = onEnd;
         this.call = call;
         this.reply = reply;
-        this.memory = method.intake().memory().open(GrpcReceiver.of(reply), 1);
+        this.memory = method.components().memory().open(GrpcReceiver.of(reply), 1);
         call.setReservation(memory);
         if (rpc.mayAnswerInPieces() && reply instanceof FastPathReply<R> fast) {
             pooled = new PooledResponse(fast.connection()::buffer);
@@ -99,7 +99,7 @@ final class UnaryCall<Q extends Message, R> {
             requestMemory.release();
         }
         memory.close();
-        if (pieces != null && pieces.cancel()) {
+        if (chunkedSender != null && chunkedSender.cancel()) {
             countCancelled();
         }
     }
@@ -156,18 +156,18 @@ final class UnaryCall<Q extends Message, R> {
         close(Status.OK);
     }
 
-    private void answerInPieces(GrpcConnection connection, SpilledResponse answer) {
+    private void answerInPieces(GrpcConnection connection, SpilledResponse response) {
         if (over) {
-            answer.close();
+            response.close();
             countCancelled();
             return;
         }
-        memory.sending(call, LargeResponseSpooler.SENDING_BYTES, answer.sizeBytes());
-        metrics.sent(answer.sizeBytes());
+        memory.sending(call, LargeResponseSpooler.SENDING_BYTES, response.sizeBytes());
+        metrics.sent(response.sizeBytes());
         reply.sendHeaders();
-        pieces = new ChunkedResponseSender(connection, reply.stream(), answer, this::close);
+        chunkedSender = new ChunkedResponseSender(connection, reply.stream(), response, this::close);
         // Start in a later task: gRPC writes the headers in a task of its own, which must run first.
-        connection.loop().execute(pieces::start);
+        connection.loop().execute(chunkedSender::start);
     }
 
     private Status status(Throwable failure) {

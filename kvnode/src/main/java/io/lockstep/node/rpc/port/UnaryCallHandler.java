@@ -55,7 +55,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         Listener(UnaryCall<Q, R> call, Metadata metadata) {
             super(method.rpc().method());
             this.call = call;
-            this.onArrival = call.limitArrival(method.intake().openCalls().requestMemory());
+            this.onArrival = call.limitArrival(method.components().openCalls().requestMemory());
             this.metadata = metadata;
         }
 

@@ -78,12 +78,12 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
      */
     static void install(
             Map<AsciiString, UnaryMethod<?, ?>> methods, GrpcConnection connection, Credentials credentials) {
-        UnaryFastPath calls = new UnaryFastPath(methods, connection, credentials);
-        calls.handler.decoder().frameListener(calls);
-        calls.handler.connection().addListener(new Http2ConnectionAdapter() {
+        UnaryFastPath fastPath = new UnaryFastPath(methods, connection, credentials);
+        fastPath.handler.decoder().frameListener(fastPath);
+        fastPath.handler.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
-                calls.onClosed(stream);
+                fastPath.onClosed(stream);
             }
         });
     }

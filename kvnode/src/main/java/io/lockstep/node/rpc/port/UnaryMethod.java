@@ -14,9 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A unary method, together with the metrics and limits for its calls. */
-record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, AdmissionComponents intake, RpcMetrics.ForMethod metrics) {
-    UnaryMethod(UnaryRpc<Q, R> rpc, AdmissionComponents intake) {
-        this(rpc, intake, intake.metrics().of(rpc.method()));
+record UnaryMethod<Q extends Message, R>(
+        UnaryRpc<Q, R> rpc, AdmissionComponents components, RpcMetrics.ForMethod metrics) {
+    UnaryMethod(UnaryRpc<Q, R> rpc, AdmissionComponents components) {
+        this(rpc, components, components.metrics().of(rpc.method()));
     }
 
     /**
@@ -27,14 +28,14 @@ record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, AdmissionComponents
     @Nullable
     UnaryCall<Q, R> begin(UnaryReply<R> reply, long clientNanos, Credentials credentials, Metadata metadata) {
         metrics.begun();
-        RpcCall call = RpcCall.begin(clientNanos, intake.limitNanos());
+        RpcCall call = RpcCall.begin(clientNanos, components.limitNanos());
         call.setCredentials(credentials);
         GrpcConnection connection = reply.connection();
         call.setClient(connection == null ? null : connection.client());
         if (connection != null && rpc.mayAnswerInPieces()) {
             call.enableChunkedResponse();
         }
-        Runnable onEnd = intake.openCalls().begin(call, metadata);
+        Runnable onEnd = components.openCalls().begin(call, metadata);
         if (onEnd == null) {
             Status tooMany = ErrorMapping.of(KvError.TOO_MANY_REQUESTS);
             metrics.ended(tooMany);

@@ -53,11 +53,11 @@ final class ShareLongPollHandler {
         }
     }
 
-    private final SharedPrefixWaiters waits;
+    private final SharedPrefixWaiters waiters;
     private final ReadExecutor reads;
 
-    ShareLongPollHandler(SharedPrefixWaiters waits, ReadExecutor reads) {
-        this.waits = waits;
+    ShareLongPollHandler(SharedPrefixWaiters waiters, ReadExecutor reads) {
+        this.waiters = waiters;
         this.reads = reads;
     }
 
@@ -133,7 +133,7 @@ final class ShareLongPollHandler {
 
         private CompletableFuture<Void> await(Predicate<List<Share>> until, long untilNanos) {
             long heldBytes = Objects.requireNonNull(call.request()).getSerializedSize();
-            return waits.await(new SharedPrefixWaiters.Wait(kind, until, heldBytes, untilNanos), call.clientId());
+            return waiters.await(new SharedPrefixWaiters.Wait(kind, until, heldBytes, untilNanos), call.clientId());
         }
     }
 }

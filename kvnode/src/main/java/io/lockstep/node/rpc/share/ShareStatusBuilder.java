@@ -29,13 +29,13 @@ final class ShareStatusBuilder {
             "the state of the link is unknown, since this site's leader does not answer: see \"kv status\"";
 
     private final ShareLinkReporter links;
-    private final SharedPrefixWaiters waits;
+    private final SharedPrefixWaiters waiters;
     private final ReadExecutor reads;
     private final Authorization authorization;
 
     ShareStatusBuilder(NodeServices services, ReadExecutor reads) {
         this.links = services.shareLinks();
-        this.waits = services.shareWaiters();
+        this.waiters = services.shareWaiters();
         this.reads = reads;
         this.authorization = new Authorization(services);
     }
@@ -51,7 +51,7 @@ final class ShareStatusBuilder {
     /** Returns the status after a change by root. The change is committed, so this never fails. */
     CompletableFuture<ShareStatusResponse> afterChange(ResponseHeader header) {
         ShareStatusResponse.Builder status = ShareStatusResponse.newBuilder().setHeader(header);
-        waits.shares().forEach(share -> status.addSharesBuilder().setShare(share));
+        waiters.shares().forEach(share -> status.addSharesBuilder().setShare(share));
         return withLinks(status.build());
     }
 

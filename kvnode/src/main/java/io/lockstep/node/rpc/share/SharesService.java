@@ -35,20 +35,20 @@ import java.util.concurrent.CompletableFuture;
 
 /** Serves the calls of operators, peers and applications about shared prefixes. */
 public final class SharesService {
-    private final ShareRequestValidator checks;
+    private final ShareRequestValidator validator;
     private final ReadExecutor reads;
     private final AckLevelWriter writes;
     private final ShareStatusBuilder statuses;
-    private final ShareLongPollHandler news;
+    private final ShareLongPollHandler longPolls;
     private final ShareLinkReporter links;
 
-    public SharesService(NodeServices services, RequestValidator checks, ReadExecutor reads, AckLevelWriter writes) {
-        this.checks = new ShareRequestValidator(checks);
+    public SharesService(NodeServices services, RequestValidator validator, ReadExecutor reads, AckLevelWriter writes) {
+        this.validator = new ShareRequestValidator(validator);
         this.reads = reads;
         this.links = services.shareLinks();
         this.writes = writes;
         this.statuses = new ShareStatusBuilder(services, reads);
-        this.news = new ShareLongPollHandler(services.shareWaiters(), reads);
+        this.longPolls = new ShareLongPollHandler(services.shareWaiters(), reads);
     }
 
     public List<RpcDefinition> rpcs() {
@@ -62,14 +62,14 @@ public final class SharesService {
     }
 
     private CompletableFuture<ShareStatusResponse> change(ChangeShareRequest request, RpcCall call) {
-        checks.change(request);
+        validator.change(request);
         return writes.submit(Command.newBuilder().setChangeShare(request), Ack.ACK_QUORUM, call)
                 .thenCompose(done -> statuses.afterChange(done.header()));
     }
 
     private CompletableFuture<PullResponse> pull(PullRequest request, RpcCall call) {
-        checks.pull(request);
-        return news.page(request, call).thenApply(response -> {
+        validator.pull(request);
+        return longPolls.page(request, call).thenApply(response -> {
             if (PeerRelocationRules.isAnnounced(request, response.getPage().getReceiver())) {
                 links.announce(request);
             }
@@ -78,7 +78,7 @@ public final class SharesService {
     }
 
     private CompletableFuture<ConflictsResponse> conflicts(ConflictsRequest request, RpcCall call) {
-        checks.conflicts(request);
+        validator.conflicts(request);
         return reads.ofKeys(
                 call,
                 (view, header) -> view.shared(rows -> rows.conflicts(request)).toBuilder()
@@ -87,12 +87,12 @@ public final class SharesService {
     }
 
     private CompletableFuture<NextConflictsResponse> nextConflicts(NextConflictsRequest request, RpcCall call) {
-        checks.nextConflicts(request);
-        return news.conflicts(request, call);
+        validator.nextConflicts(request);
+        return longPolls.conflicts(request, call);
     }
 
     private CompletableFuture<ResolveResponse> resolve(ResolveRequest request, RpcCall call) {
-        Ack ack = checks.resolve(request, call.consistency());
+        Ack ack = validator.resolve(request, call.consistency());
         CompletableFuture<ResolveRequest> whole = request.getKeepsFirstOfCount() == 0
                 ? CompletableFuture.completedFuture(request)
                 : reads.ofKeys(call, (view, header) -> withKeptValue(request, view));

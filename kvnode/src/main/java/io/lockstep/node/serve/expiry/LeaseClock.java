@@ -26,7 +26,7 @@ public final class LeaseClock implements LeaseListener {
     private final LongSupplier nanoTime;
 
     /** Guarded by this, as are the next three fields. */
-    private final LeaseDeadlines times = new LeaseDeadlines();
+    private final LeaseDeadlines deadlines = new LeaseDeadlines();
 
     private final ReconnectGrace reconnects = new ReconnectGrace();
     private long outagesNanos;
@@ -50,7 +50,7 @@ public final class LeaseClock implements LeaseListener {
         this.outagesNanos += outageNanos;
         this.graceNanos = graceNanos;
         if (outageNanos > LONG_STEP_NANOS) {
-            times.capAtTtl(nowNanos());
+            deadlines.capAtTtl(nowNanos());
         }
     }
 
@@ -86,37 +86,38 @@ public final class LeaseClock implements LeaseListener {
         BitSet marks = new BitSet();
         for (Lease lease : all) {
             synchronized (this) {
-                times.mark(lease.id(), marks);
+                deadlines.mark(lease.id(), marks);
             }
         }
         synchronized (this) {
-            times.retain(marks);
+            deadlines.retain(marks);
         }
     }
 
     private synchronized void load(Lease lease) {
-        times.loaded(lease, nowNanos());
+        deadlines.loaded(lease, nowNanos());
     }
 
     @Override
     public synchronized void begins(Lease lease) {
         long nowNanos = nowNanos();
-        times.remainingNanos(lease.id(), nowNanos)
+        deadlines
+                .remainingNanos(lease.id(), nowNanos)
                 .ifPresent(left -> reconnects.onRenewal(lease.ttlSeconds(), left, nowNanos));
-        times.begins(lease, nowNanos);
+        deadlines.begins(lease, nowNanos);
     }
 
     @Override
     public synchronized void ended(long id) {
-        times.ended(id);
+        deadlines.ended(id);
     }
 
     synchronized List<Lease> overdue(int most) {
-        return times.overdue(most, overdueNanos());
+        return deadlines.overdue(most, overdueNanos());
     }
 
     synchronized boolean isOverdue(Lease lease) {
-        return times.isOverdue(lease, overdueNanos());
+        return deadlines.isOverdue(lease, overdueNanos());
     }
 
     /** A lease is overdue if its TTL ended before this time. */
@@ -127,7 +128,7 @@ public final class LeaseClock implements LeaseListener {
 
     /** The lease's remaining time, never negative; empty if there is no such lease. */
     public synchronized OptionalLong remainingNanos(long id) {
-        return times.remainingNanos(id, nowNanos());
+        return deadlines.remainingNanos(id, nowNanos());
     }
 
     /** Sorts lease ids by remaining time, shortest first. Leases that do not exist count as having no time left. */
@@ -136,28 +137,28 @@ public final class LeaseClock implements LeaseListener {
         long[] remainingNanos = new long[ids.length];
         for (int i = 0; i < ids.length; i++) {
             synchronized (this) {
-                remainingNanos[i] = times.remainingNanos(ids[i], nowNanos).orElse(0);
+                remainingNanos[i] = deadlines.remainingNanos(ids[i], nowNanos).orElse(0);
             }
         }
         LeaseOrder.sort(ids, remainingNanos);
     }
 
     public synchronized int leases() {
-        return times.size();
+        return deadlines.size();
     }
 
     /** See {@link LeaseDeadlines#backdate}. The time is that of {@link #nowNanos}. */
     public synchronized void backdate(Lease lease, long begunNanos) {
-        times.backdate(lease, begunNanos);
+        deadlines.backdate(lease, begunNanos);
     }
 
     /** See {@link LeaseDeadlines#forEachAge}. The apply thread may wait meanwhile. */
     public synchronized void forEachAge(int most, ObjLongConsumer<Lease> visitor) {
-        times.forEachAge(most, nowNanos(), visitor);
+        deadlines.forEachAge(most, nowNanos(), visitor);
     }
 
     /** See {@link LeaseDeadlines#scanAges}. The apply thread may wait meanwhile. */
     public synchronized int scanAges(int below, ObjLongConsumer<Lease> visitor) {
-        return times.scanAges(below, nowNanos(), visitor);
+        return deadlines.scanAges(below, nowNanos(), visitor);
     }
 }

@@ -26,7 +26,7 @@ public final class LeaseExpirer {
     private final LeaseClock clock;
     private final Supplier<Leadership> leadership;
     private final LongFunction<? extends CompletableFuture<?>> confirm;
-    private final LeaseCommandProposer log;
+    private final LeaseCommandProposer proposer;
 
     /** Guarded by this, as is {@link #expiredTotal}. */
     private final ExpiryRateLimiter rateLimiter = new ExpiryRateLimiter();
@@ -41,11 +41,11 @@ public final class LeaseExpirer {
             LeaseClock clock,
             Supplier<Leadership> leadership,
             LongFunction<? extends CompletableFuture<?>> confirm,
-            LeaseCommandProposer log) {
+            LeaseCommandProposer proposer) {
         this.clock = clock;
         this.leadership = leadership;
         this.confirm = confirm;
-        this.log = log;
+        this.proposer = proposer;
     }
 
     /** Starts to expire overdue leases. The clock thread calls this on every tick. */
@@ -79,7 +79,7 @@ public final class LeaseExpirer {
                 .setTerm(term)
                 .build();
         // If the command fails or is rejected, a later tick finds the lease again if it is still overdue.
-        var unused = log.propose(Command.newBuilder().setExpireLease(command), System.nanoTime() + TIMEOUT_NANOS)
+        var unused = proposer.propose(Command.newBuilder().setExpireLease(command), System.nanoTime() + TIMEOUT_NANOS)
                 .whenComplete((result, failure) -> answered(failure == null && result.rejection() == null));
     }
 

@@ -51,14 +51,14 @@ public final class RenewalForwarder {
             KvError.TIMEOUT_CONNECTION_LOST);
 
     private final LeaseCluster cluster;
-    private final LeaseCommandProposer log;
+    private final LeaseCommandProposer proposer;
 
     /** Callers add renewals, the threads that learn the results remove them, and the clock thread resends them. */
     private final Set<Renewal> open = ConcurrentHashMap.newKeySet();
 
-    public RenewalForwarder(LeaseCluster cluster, LeaseCommandProposer log) {
+    public RenewalForwarder(LeaseCluster cluster, LeaseCommandProposer proposer) {
         this.cluster = cluster;
-        this.log = log;
+        this.proposer = proposer;
     }
 
     /** See {@link KeepAliveBatcher.Renewer}. */
@@ -113,7 +113,7 @@ public final class RenewalForwarder {
         List<Long> ids = leases.stream().map(KeepAlive::getLease).toList();
         Command.Builder command =
                 Command.newBuilder().setRenewLeases(RenewLeases.newBuilder().addAllLeases(ids));
-        return log.propose(command, deadlineNanos).thenApply(result -> {
+        return proposer.propose(command, deadlineNanos).thenApply(result -> {
             result.requireAccepted();
             return (RenewedLeases) Objects.requireNonNull(result.response());
         });

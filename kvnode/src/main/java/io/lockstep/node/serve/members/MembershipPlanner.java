@@ -57,8 +57,8 @@ final class MembershipPlanner {
             RaftMembers raft,
             Function<MemberRecord, PeerAddress> addressOf,
             PeerStatus peers) {
-        MembershipPlanner plan = new MembershipPlanner(list, raft, addressOf, peers);
-        return plan.report().or(plan::removal).or(plan::addition).orElse(NOTHING);
+        MembershipPlanner planner = new MembershipPlanner(list, raft, addressOf, peers);
+        return planner.report().or(planner::removal).or(planner::addition).orElse(NOTHING);
     }
 
     private Optional<MembershipStep> report() {

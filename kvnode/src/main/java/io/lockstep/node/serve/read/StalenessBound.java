@@ -18,7 +18,7 @@ public class StalenessBound {
 
     private static final double MAX_DRIFT = 0.5;
 
-    private final SystemSuspendDetector watch;
+    private final SystemSuspendDetector suspendDetector;
     private final ClockSource clocks;
     private final double maxClockDrift;
 
@@ -36,12 +36,12 @@ public class StalenessBound {
         }
         this.maxClockDrift = maxClockDrift;
         this.clocks = clocks;
-        this.watch = new SystemSuspendDetector(clocks);
+        this.suspendDetector = new SystemSuspendDetector(clocks);
     }
 
     /** A moment in the life of this process. It loses its meaning when the machine sleeps. */
     public final class Timestamp {
-        private final long epoch = watch.epoch();
+        private final long epoch = suspendDetector.epoch();
         private final long nanos = clocks.nanoTime();
 
         /**
@@ -51,7 +51,7 @@ public class StalenessBound {
         public long ageMillis() {
             double nanosPassed = (clocks.nanoTime() - nanos) * (1 + maxClockDrift);
             long millis = (long) Math.ceil(nanosPassed / TimeUnit.MILLISECONDS.toNanos(1));
-            return epoch == watch.epoch() ? millis : UNPROVEN;
+            return epoch == suspendDetector.epoch() ? millis : UNPROVEN;
         }
 
         private boolean isAfter(@Nullable Timestamp other) {
@@ -78,7 +78,7 @@ public class StalenessBound {
 
     /** Invalidates all timestamps when the leading site changes, because they say nothing about that site's writes. */
     void invalidate() {
-        watch.invalidate();
+        suspendDetector.invalidate();
     }
 
     /** The latest moment as of which the published view is proven to be complete; null if there is none. */
@@ -94,6 +94,6 @@ public class StalenessBound {
 
     /** Checks the system uptime to see whether the machine has slept. Call this about once a second. */
     public void examine() {
-        watch.examine();
+        suspendDetector.examine();
     }
 }

@@ -53,8 +53,8 @@ public final class AutoCompaction {
 
     /** Returns the automatic compaction for this setting, or empty if the setting turns it off. */
     public static Optional<AutoCompaction> of(
-            CompactionRule rule, NodeState node, CompactionProposer proposer, RetentionAgeStore notes) {
-        return RetentionPolicy.of(rule, notes, node.nanoTime().getAsLong())
+            CompactionRule rule, NodeState node, CompactionProposer proposer, RetentionAgeStore ageStore) {
+        return RetentionPolicy.of(rule, ageStore, node.nanoTime().getAsLong())
                 .map(retention -> new AutoCompaction(retention, node, proposer));
     }
 

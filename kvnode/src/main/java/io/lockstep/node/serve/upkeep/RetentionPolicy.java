@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
  */
 sealed interface RetentionPolicy {
     /** Returns the policy for this setting, or empty if history is compacted only when a client asks. */
-    static Optional<RetentionPolicy> of(CompactionRule setting, RetentionAgeStore notes, long nowNanos) {
+    static Optional<RetentionPolicy> of(CompactionRule setting, RetentionAgeStore ageStore, long nowNanos) {
         if (setting instanceof CompactionRule.Periodic periodic) {
-            return Optional.of(new Periodic(periodic.retention(), notes, nowNanos));
+            return Optional.of(new Periodic(periodic.retention(), ageStore, nowNanos));
         }
         if (setting instanceof CompactionRule.KeepRevisions keep) {
             return Optional.of(new KeepRevisions(keep.count()));
@@ -58,10 +58,10 @@ sealed interface RetentionPolicy {
         private long doneNanos;
         private long doneTo;
 
-        Periodic(Duration period, RetentionAgeStore notes, long nowNanos) {
+        Periodic(Duration period, RetentionAgeStore ageStore, long nowNanos) {
             intervalNanos = Math.min(period.toNanos(), HOUR_NANOS);
             sampleNanos = Math.max(1, intervalNanos / SAMPLES_PER_INTERVAL);
-            ages = new RevisionAges(period.toNanos(), sampleNanos, notes, nowNanos);
+            ages = new RevisionAges(period.toNanos(), sampleNanos, ageStore, nowNanos);
             doneNanos = nowNanos - intervalNanos;
         }
 

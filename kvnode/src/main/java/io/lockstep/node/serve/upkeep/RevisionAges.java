@@ -24,16 +24,16 @@ final class RevisionAges {
 
     private final long periodNanos;
     private final long spacingNanos;
-    private final RetentionAgeStore notes;
+    private final RetentionAgeStore ageStore;
     private final RampUpSchedule noting = new RampUpSchedule();
     /** Oldest first, with rising revisions. Only the first may be a period old. */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
-    RevisionAges(long periodNanos, long spacingNanos, RetentionAgeStore notes, long nowNanos) {
+    RevisionAges(long periodNanos, long spacingNanos, RetentionAgeStore ageStore, long nowNanos) {
         this.periodNanos = periodNanos;
         this.spacingNanos = Math.max(spacingNanos, periodNanos / MAX_SAMPLES);
-        this.notes = notes;
-        long[] noted = notes.read();
+        this.ageStore = ageStore;
+        long[] noted = ageStore.read();
         for (int at = 0; at + 1 < noted.length; at += 2) {
             samples.addLast(new Sample(noted[at], nowNanos - noted[at + 1]));
         }
@@ -47,7 +47,7 @@ final class RevisionAges {
         }
         if (noting.isDue(nowNanos, Longs.max(MIN_NOTE_NANOS, spacingNanos, periodNanos / MAX_NOTES_PER_PERIOD))) {
             // Ages stop at the period, so that the file of an idle store stops changing.
-            notes.write(samples.stream()
+            ageStore.write(samples.stream()
                     .flatMapToLong(
                             each -> LongStream.of(each.revision(), Math.min(periodNanos, nowNanos - each.nanos())))
                     .toArray());

@@ -136,8 +136,8 @@ public final class WatchHub implements AutoCloseable {
     }
 
     /** Opens a stream of watches. Any thread may call this. */
-    public WatchStream open(WatchResponseSink outlet) {
-        WatchStream stream = new WatchStream(this, outlet);
+    public WatchStream open(WatchResponseSink sink) {
+        WatchStream stream = new WatchStream(this, sink);
         streams.add(stream);
         return stream;
     }

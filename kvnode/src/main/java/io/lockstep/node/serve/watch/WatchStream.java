@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchStream {
     private final WatchHub hub;
-    private final WatchResponseSink outlet;
+    private final WatchResponseSink sink;
     /** Whether a ready signal is queued. The event loop sets it, and the watch thread clears it. */
     private final AtomicBoolean readySignalled = new AtomicBoolean();
 
@@ -28,9 +28,9 @@ public final class WatchStream {
     private long nextId;
     boolean over;
 
-    WatchStream(WatchHub hub, WatchResponseSink outlet) {
+    WatchStream(WatchHub hub, WatchResponseSink sink) {
         this.hub = hub;
-        this.outlet = outlet;
+        this.sink = sink;
     }
 
     public CompletableFuture<?> create(WatchCreateRequest request) {
@@ -82,24 +82,24 @@ public final class WatchStream {
     }
 
     boolean isReady() {
-        return outlet.isReady();
+        return sink.isReady();
     }
 
     Object connection() {
-        return outlet.connection();
+        return sink.connection();
     }
 
     @Nullable
     ResponseBacklog backlog() {
-        return outlet.backlog();
+        return sink.backlog();
     }
 
     void send(WatchResponse.Builder answer, long revision) {
-        sendOrFail(() -> outlet.send(answer, revision));
+        sendOrFail(() -> sink.send(answer, revision));
     }
 
     void send(WatchResponse.Builder answer, long revision, SharedEvents events) {
-        sendOrFail(() -> outlet.send(answer, revision, events));
+        sendOrFail(() -> sink.send(answer, revision, events));
     }
 
     private void sendOrFail(Runnable send) {
@@ -108,7 +108,7 @@ public final class WatchStream {
         } catch (RuntimeException | OutOfMemoryError e) {
             // Fail only this stream. The other streams must continue, even if this one ran out of memory because its
             // client reads no responses.
-            outlet.fail(e);
+            sink.fail(e);
         }
     }
 
@@ -118,7 +118,7 @@ public final class WatchStream {
         watchers.values().forEach(Watcher::end);
         watchers.clear();
         blocked.clear();
-        outlet.fail(failure);
+        sink.fail(failure);
     }
 
     /** Returns the id that the client asked for or, if it asked for 0, the next unused id. */

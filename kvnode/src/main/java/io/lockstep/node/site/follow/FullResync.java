@@ -48,7 +48,7 @@ final class FullResync {
 
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    private final ReplicationContext link;
+    private final ReplicationContext context;
     private final ResyncKeyTransfer transfer;
     private final SourceKeyReader reader;
     /** This site's revision before the copy. */
@@ -64,29 +64,29 @@ final class FullResync {
 
     private @Nullable ResyncWatchBuffer watch;
 
-    FullResync(ReplicationContext link) {
-        this.link = link;
-        this.reader = new SourceKeyReader(link.source());
-        this.transfer = new ResyncKeyTransfer(link);
-        this.ownRevision = link.local().revision();
-        this.fetchesAll = link.record().getCopyFirst()
-                && (link.record().getCopiedRevision() > 0 || link.local().keyCount() > 0);
+    FullResync(ReplicationContext context) {
+        this.context = context;
+        this.reader = new SourceKeyReader(context.source());
+        this.transfer = new ResyncKeyTransfer(context);
+        this.ownRevision = context.local().revision();
+        this.fetchesAll = context.record().getCopyFirst()
+                && (context.record().getCopiedRevision() > 0 || context.local().keyCount() > 0);
     }
 
     /** @throws RuntimeException if the copy fails; {@link FollowException#describe} turns it into a message */
     void run() throws InterruptedException {
         int compactions = 0;
         while (true) {
-            SourceHeadRevision newest = BlockingWait.await(link.local().verify(link.source()));
-            requireNewer(newest);
-            LOG.info("copying the keys of {} at revision {}", link.source().endpointUrl(), newest.revision());
+            SourceHeadRevision head = BlockingWait.await(context.local().verify(context.source()));
+            requireNewer(head);
+            LOG.info("copying the keys of {} at revision {}", context.source().endpointUrl(), head.revision());
             try {
-                LOG.info("copied revision {} of the source", copyFrom(newest.revision()));
+                LOG.info("copied revision {} of the source", copyFrom(head.revision()));
                 return;
             } catch (RuntimeException failed) {
                 Status.Code code = SourceClient.codeOf(failed);
                 if (code == Status.Code.OUT_OF_RANGE) {
-                    LOG.info("the source has compacted revision {} while it was copied", newest.revision());
+                    LOG.info("the source has compacted revision {} while it was copied", head.revision());
                     if (++compactions == MAX_STARTS) {
                         throw new FollowException(
                                 "the copy keeps restarting, because the source compacts its history before this site has"
@@ -108,27 +108,27 @@ final class FullResync {
         return watch;
     }
 
-    private void requireNewer(SourceHeadRevision newest) {
-        if (newest.revision() == ownRevision && !link.record().getCopyFirst()) {
+    private void requireNewer(SourceHeadRevision head) {
+        if (head.revision() == ownRevision && !context.record().getCopyFirst()) {
             throw FollowException.recheckSource(); // there is nothing to copy yet
         }
-        if (newest.revision() <= link.local().revision()) {
-            throw new FollowException("the source is at revision " + newest.revision() + ", and this site already at "
-                    + link.local().revision() + ": revisions can't go back, so start this site again with empty data"
+        if (head.revision() <= context.local().revision()) {
+            throw new FollowException("the source is at revision " + head.revision() + ", and this site already at "
+                    + context.local().revision() + ": revisions can't go back, so start this site again with empty data"
                     + " directories");
         }
     }
 
     /** Returns the revision at which the copy has ended. */
     private long copyFrom(long first) throws InterruptedException {
-        CompletableFuture<Optional<List<Event>>> changes = RevisionEventFetcher.at(first, link.source());
-        ResyncWatchBuffer early = ResyncWatchBuffer.begin(link.source(), first + 1);
+        CompletableFuture<Optional<List<Event>>> changes = RevisionEventFetcher.at(first, context.source());
+        ResyncWatchBuffer resyncBuffer = ResyncWatchBuffer.begin(context.source(), first + 1);
         try {
             long revision = first;
             copiedUpTo = SourceClient.FIRST_KEY;
             transfer.begin(revision);
-            while (!completeAt(revision, changes, early)) {
-                List<Follow> newer = early.takeRevisions(SourceClient.ANSWER_TIMEOUT);
+            while (!completeAt(revision, changes, resyncBuffer)) {
+                List<Follow> newer = resyncBuffer.takeRevisions(SourceClient.ANSWER_TIMEOUT);
                 if (newer.isEmpty()) {
                     throw Status.OUT_OF_RANGE.asRuntimeException();
                 }
@@ -142,21 +142,22 @@ final class FullResync {
                         .filter(last -> last.getSerializedSize() <= RevisionEventFetcher.MAX_BYTES)
                         .map(Follow::getEventsList));
             }
-            watch = early;
+            watch = resyncBuffer;
             return revision;
         } finally {
             changes.cancel(false);
             if (watch == null) {
-                early.close();
+                resyncBuffer.close();
             }
         }
     }
 
     /** Completes the copy at this revision. Returns false if the copy must first advance to a newer revision. */
-    private boolean completeAt(long revision, CompletableFuture<Optional<List<Event>>> changes, ResyncWatchBuffer early)
+    private boolean completeAt(
+            long revision, CompletableFuture<Optional<List<Event>>> changes, ResyncWatchBuffer resyncBuffer)
             throws InterruptedException {
         try {
-            if (!copyRest(revision, early)) {
+            if (!copyRest(revision, resyncBuffer)) {
                 return false;
             }
             Optional<List<Event>> events = BlockingWait.await(changes);
@@ -178,18 +179,18 @@ final class FullResync {
     /**
      * Copies the keys from {@link #copiedUpTo} on. Returns false if it has stopped early to empty the watch's buffer.
      */
-    private boolean copyRest(long revision, ResyncWatchBuffer early) throws InterruptedException {
-        LocalKeyIterator own = new LocalKeyIterator(link.local(), copiedUpTo);
-        KeyspacePaginator ranges = new KeyspacePaginator(copiedUpTo);
+    private boolean copyRest(long revision, ResyncWatchBuffer resyncBuffer) throws InterruptedException {
+        LocalKeyIterator localKeys = new LocalKeyIterator(context.local(), copiedUpTo);
+        KeyspacePaginator paginator = new KeyspacePaginator(copiedUpTo);
         long checkpointNanos = System.nanoTime();
-        for (boolean isFirstPage = true; !ranges.isComplete(); isFirstPage = false) {
-            List<KeyValue> page = reader.list(ranges, revision);
+        for (boolean isFirstPage = true; !paginator.isComplete(); isFirstPage = false) {
+            List<KeyValue> page = reader.list(paginator, revision);
             for (KeyValue key : page) {
-                compare(key, own);
+                compare(key, localKeys);
                 if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
                     checkpoint(key);
                     checkpointNanos = System.nanoTime();
-                    if (early.isFilling()) {
+                    if (resyncBuffer.isFilling()) {
                         return false;
                     }
                 }
@@ -198,7 +199,7 @@ final class FullResync {
                 checkpoint(page.get(page.size() - 1)); // record progress in case the source compacts soon
             }
         }
-        deleteUpTo(null, own);
+        deleteUpTo(null, localKeys);
         transfer.finish();
         return true;
     }
@@ -208,17 +209,17 @@ final class FullResync {
         copiedUpTo = SourceClient.keyAfter(last.getKey());
     }
 
-    private void compare(KeyValue theirs, LocalKeyIterator own) throws InterruptedException {
-        deleteUpTo(theirs.getKey(), own);
-        KeyValue ours = own.peek();
+    private void compare(KeyValue theirs, LocalKeyIterator localKeys) throws InterruptedException {
+        deleteUpTo(theirs.getKey(), localKeys);
+        KeyValue ours = localKeys.peek();
         long revision = 0;
         long created = 0;
         if (ours != null && ours.getKey().equals(theirs.getKey())) {
             revision = ours.getModRevision();
             created = ours.getCreateRevision();
-            own.remove();
+            localKeys.remove();
         }
-        if (theirs.getCreateRevision() <= ownRevision && !link.record().getCopyFirst()) {
+        if (theirs.getCreateRevision() <= ownRevision && !context.record().getCopyFirst()) {
             // Check for diverged histories: this site must have every change of the key up to its own revision.
             if (created != theirs.getCreateRevision()
                     || (theirs.getModRevision() <= ownRevision && revision != theirs.getModRevision())) {
@@ -235,12 +236,12 @@ final class FullResync {
     }
 
     /** Deletes this site's keys before {@code end}, which the source does not have. Null deletes all remaining keys. */
-    private void deleteUpTo(@Nullable ByteString end, LocalKeyIterator own) throws InterruptedException {
-        KeyValue ours = own.peek();
+    private void deleteUpTo(@Nullable ByteString end, LocalKeyIterator localKeys) throws InterruptedException {
+        KeyValue ours = localKeys.peek();
         while (ours != null && (end == null || ORDER.compare(ours.getKey(), end) < 0)) {
             transfer.delete(ours.getKey());
-            own.remove();
-            ours = own.peek();
+            localKeys.remove();
+            ours = localKeys.peek();
         }
     }
 
@@ -250,9 +251,9 @@ final class FullResync {
      * emptying its standby.
      */
     private void requireSameHistory() throws InterruptedException {
-        BlockingWait.await(link.local().verify(link.source()));
-        boolean isProven = link.timeline() != 0 || link.record().getCopyFirst();
-        if (!isProven && !isConfirmed && link.local().keyCount() > 0) {
+        BlockingWait.await(context.local().verify(context.source()));
+        boolean isProven = context.timeline() != 0 || context.record().getCopyFirst();
+        if (!isProven && !isConfirmed && context.local().keyCount() > 0) {
             throw distrust(
                     "the source has none of this site's keys, and has compacted the history that could explain why");
         }
@@ -261,17 +262,17 @@ final class FullResync {
     private FollowException distrust(String why) throws InterruptedException {
         transfer.abandon();
         undo();
-        SetSite change = SourceHistoryRules.distrust(link.local().site());
+        SetSite change = SourceHistoryRules.distrust(context.local().site());
         if (!change.equals(SiteState.NO_CHANGE)) {
-            BlockingWait.await(link.propose(Command.newBuilder().setSetSite(change)));
+            BlockingWait.await(context.propose(Command.newBuilder().setSetSite(change)));
         }
         return new FollowException(why);
     }
 
     private void undo() throws InterruptedException {
-        SiteRecord now = link.record();
+        SiteRecord now = context.record();
         do {
-            now = link.place(Place.newBuilder().setUndoChanges(UNDONE_AT_ONCE));
+            now = context.place(Place.newBuilder().setUndoChanges(UNDONE_AT_ONCE));
         } while (now.getCopiedRevision() != 0);
     }
 }

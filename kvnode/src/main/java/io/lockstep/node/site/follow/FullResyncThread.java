@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a {@link FullResync} on the thread {@code lockstep-site-copy}. */
 final class FullResyncThread implements ReplicationAttempt {
-    private final FullResync copy;
+    private final FullResync resync;
     private final Thread thread = DaemonThreads.newThread(this::run, "lockstep-site-copy");
 
     /**
@@ -15,14 +15,14 @@ final class FullResyncThread implements ReplicationAttempt {
     private volatile @Nullable FollowException failure =
             new FollowException("the copy has failed: see this member's log");
 
-    FullResyncThread(ReplicationContext link) {
-        this.copy = new FullResync(link);
+    FullResyncThread(ReplicationContext context) {
+        this.resync = new FullResync(context);
         thread.start();
     }
 
     private void run() {
         try {
-            copy.run();
+            resync.run();
             failure = null;
         } catch (RuntimeException failed) {
             failure = FollowException.of(failed);
@@ -59,7 +59,7 @@ final class FullResyncThread implements ReplicationAttempt {
      */
     @Nullable
     ResyncWatchBuffer watch() {
-        return failure == null ? copy.watch() : null;
+        return failure == null ? resync.watch() : null;
     }
 
     /** Returns why the copy failed, or null if it succeeded. Valid only after the thread has ended. */

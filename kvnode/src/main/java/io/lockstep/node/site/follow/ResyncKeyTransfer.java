@@ -39,7 +39,7 @@ final class ResyncKeyTransfer {
 
     private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
-    private final ReplicationContext link;
+    private final ReplicationContext context;
     private final SourceKeyReader reader;
 
     /** Each future yields the keys that must be requested again, because their answer was too large. */
@@ -69,17 +69,17 @@ final class ResyncKeyTransfer {
      */
     private volatile int keysAtOnce = FIRST_KEYS;
 
-    ResyncKeyTransfer(ReplicationContext link) {
-        this.link = link;
-        this.reader = new SourceKeyReader(link.source());
+    ResyncKeyTransfer(ReplicationContext context) {
+        this.context = context;
+        this.reader = new SourceKeyReader(context.source());
     }
 
     void begin(long copied) {
         abandon();
-        link.leases().clear();
+        context.leases().clear();
         synchronized (this) {
             revision = copied;
-            pieces = link.local().site().getCopiedPieces();
+            pieces = context.local().site().getCopiedPieces();
             last = CompletableFuture.completedFuture(null);
         }
     }
@@ -220,8 +220,8 @@ final class ResyncKeyTransfer {
     }
 
     private CompletableFuture<?> place(List<KeyValue> keys) {
-        return link.leases()
-                .ofKeys(keys, link.local())
+        return context.leases()
+                .ofKeys(keys, context.local())
                 .thenCompose(known -> propose(PlacedKeys.newBuilder()
                         .addAllPresent(keys)
                         .addAllLeases(known)
@@ -234,13 +234,14 @@ final class ResyncKeyTransfer {
 
     /** Proposes the piece once the previous one is applied, so that a refused piece can be retried in order. */
     private synchronized CompletableFuture<?> propose(Place.Builder piece) {
-        Command.Builder command = link.command(piece.setCopiedRevision(revision).setPreviousPieces(pieces++));
+        Command.Builder command =
+                context.command(piece.setCopiedRevision(revision).setPreviousPieces(pieces++));
         last = last.thenCompose(before -> propose(command, MAX_TRIES));
         return last;
     }
 
     private CompletableFuture<CommandResult> propose(Command.Builder command, int tries) {
-        return link.propose(command)
+        return context.propose(command)
                 .exceptionallyCompose(failure -> ReplicationContext.isTooBusy(failure) && tries > 1
                         ? CompletableFuture.supplyAsync(() -> propose(command, tries - 1), AFTER_A_PAUSE)
                                 .thenCompose(Function.identity())
@@ -258,13 +259,13 @@ final class ResyncKeyTransfer {
      * after a compaction.
      */
     void completeLargeRevision() throws InterruptedException {
-        if (!link.local().hasFinishedUpgrade()) {
+        if (!context.local().hasFinishedUpgrade()) {
             throw new FollowException(
                     "revision " + revision + " of the source is larger than 8 MiB, or too large"
                             + " for a member's heap: it arrives with the next write there, or once this site's upgrade is finished");
         }
         boolean isNext =
-                revision == link.local().revision() + 1 && !link.record().getCopyFirst();
+                revision == context.local().revision() + 1 && !context.record().getCopyFirst();
         complete(PlacedChanges.newBuilder().setAsPlaced(isNext).setUnknown(!isNext));
     }
 

@@ -55,9 +55,9 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
     }
 
     static ResyncWatchBuffer begin(SourceClient source, long firstRevision) {
-        ResyncWatchBuffer early = new ResyncWatchBuffer(firstRevision);
-        early.setWatch(source.watch(WatchReplication.allFrom(firstRevision), early));
-        return early;
+        ResyncWatchBuffer resyncBuffer = new ResyncWatchBuffer(firstRevision);
+        resyncBuffer.setWatch(source.watch(WatchReplication.allFrom(firstRevision), resyncBuffer));
+        return resyncBuffer;
     }
 
     synchronized void setWatch(SourceWatch begun) {
@@ -116,18 +116,18 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
         while (!over && !hasRevision() && deadlineNanos - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
         }
-        WatchToCommandPipeline feed = new WatchToCommandPipeline(UNLIMITED, 0, firstRevision - 1);
+        WatchToCommandPipeline pipeline = new WatchToCommandPipeline(UNLIMITED, 0, firstRevision - 1);
         while (hasRevision()) {
             WatchResponse answer = kept.remove();
             keptBytes -= sizeOf(answer);
-            feed.onAnswer(answer);
+            pipeline.onAnswer(answer);
         }
-        if (over || feed.end().isPresent()) {
+        if (over || pipeline.end().isPresent()) {
             close();
             return List.of();
         }
-        firstRevision = feed.last() + 1;
-        return feed.takeCommands();
+        firstRevision = pipeline.last() + 1;
+        return pipeline.takeCommands();
     }
 
     /** Whether the buffer holds an answer that ends a revision or the watch. */

@@ -27,12 +27,12 @@ final class RevisionEventFetcher implements SourceWatch.Listener {
             new WatchToCommandPipeline.Limits(1, MAX_BYTES, MAX_BYTES, SiteMemory.OF_PROCESS.revisionBytes());
 
     private final long revision;
-    private final WatchToCommandPipeline feed;
+    private final WatchToCommandPipeline pipeline;
     private final CompletableFuture<Optional<List<Event>>> changes = new CompletableFuture<>();
 
     private RevisionEventFetcher(long revision) {
         this.revision = revision;
-        this.feed = new WatchToCommandPipeline(LIMITS, 0, revision - 1);
+        this.pipeline = new WatchToCommandPipeline(LIMITS, 0, revision - 1);
     }
 
     /**
@@ -52,11 +52,11 @@ final class RevisionEventFetcher implements SourceWatch.Listener {
         if (!answer.getCreated() && !answer.getCanceled() && answer.getEventsCount() == 0 && !answer.getFragment()) {
             changes.complete(Optional.of(List.of())); // a progress notification: the revision has no events
         }
-        feed.onAnswer(answer);
-        for (Follow first : feed.takeCommands()) {
+        pipeline.onAnswer(answer);
+        for (Follow first : pipeline.takeCommands()) {
             changes.complete(Optional.of(first.getEventsList()));
         }
-        feed.end().ifPresent(this::end);
+        pipeline.end().ifPresent(this::end);
         watch.next();
     }
 

@@ -77,12 +77,12 @@ public final class SourceFollower implements AutoCloseable {
     /** Only the clock thread uses this field. */
     private long tickedNanos = System.nanoTime();
 
-    private @Nullable ReplicationContext link;
+    private @Nullable ReplicationContext context;
     /** Written by {@code lockstep-site}, read by any thread. */
     private volatile @Nullable ReplicationAttempt attempt;
 
     /** The watch that the last copy started, until a {@link WatchReplication} takes it over. */
-    private @Nullable ResyncWatchBuffer early;
+    private @Nullable ResyncWatchBuffer resyncBuffer;
 
     private boolean copyNext;
     /** The number of copies completed since this site last made progress change by change. */
@@ -119,7 +119,7 @@ public final class SourceFollower implements AutoCloseable {
     }
 
     private void tick(long nowNanos) {
-        ReplicationContext known = link;
+        ReplicationContext known = context;
         ReplicationAttempt current = attempt;
         SiteRecord record = site.record();
         boolean follows = here.leads() && record.getRole() == Role.FOLLOWS;
@@ -133,8 +133,8 @@ public final class SourceFollower implements AutoCloseable {
             if (current.isOver()) {
                 attempt = null;
                 end(current, known, nowNanos);
-            } else if (current instanceof WatchReplication following) {
-                follow(following, known);
+            } else if (current instanceof WatchReplication replication) {
+                follow(replication, known);
             }
         } else if (!follows) {
             clearStall();
@@ -144,8 +144,8 @@ public final class SourceFollower implements AutoCloseable {
         }
     }
 
-    private void follow(WatchReplication following, ReplicationContext known) {
-        if (following.isConnected()) {
+    private void follow(WatchReplication replication, ReplicationContext known) {
+        if (replication.isConnected()) {
             clearStall();
         }
         if (clock.nanoTime() - compactedNanos >= COMPACTION_NANOS) {
@@ -156,42 +156,42 @@ public final class SourceFollower implements AutoCloseable {
 
     private void begin(SourceClient source, SiteRecord record) {
         ReplicationContext fresh = new ReplicationContext(here, source, record, new LeaseTtlCache(source), silence);
-        boolean isSame = link != null && link.isCurrent(record);
+        boolean isSame = context != null && context.isCurrent(record);
         copyNext &= isSame;
         problem = isSame ? problem : "";
-        link = fresh;
+        context = fresh;
         if (copyNext || record.getCopyFirst() || record.getCopiedRevision() != 0) {
             keep(null);
             attempt = new FullResyncThread(fresh);
         } else {
-            attempt = new WatchReplication(fresh, thread, early, copiesInRow < MAX_COPIES_IN_ROW);
-            early = null;
+            attempt = new WatchReplication(fresh, thread, resyncBuffer, copiesInRow < MAX_COPIES_IN_ROW);
+            resyncBuffer = null;
         }
     }
 
     private void keep(@Nullable ResyncWatchBuffer next) {
-        if (early != null) {
-            early.close();
+        if (resyncBuffer != null) {
+            resyncBuffer.close();
         }
-        early = next;
+        resyncBuffer = next;
     }
 
     private void end(ReplicationAttempt ended, ReplicationContext known, long nowNanos) {
         ended.stop();
-        if (ended instanceof FullResyncThread copying) {
-            copyNext = copying.failure() != null;
-            if (copying.failure() == null) {
-                keep(copying.watch());
+        if (ended instanceof FullResyncThread resyncThread) {
+            copyNext = resyncThread.failure() != null;
+            if (resyncThread.failure() == null) {
+                keep(resyncThread.watch());
                 copiesInRow++;
                 copies.incrementAndGet();
                 clearStall();
             }
-            pause(copying.failure(), copying.failure() == null, nowNanos);
-        } else if (ended instanceof WatchReplication following) {
-            copiesInRow = following.hasMoved() ? 0 : copiesInRow;
-            boolean onlyWaits = following.end().equals(Optional.of(new End.RecheckSource()));
-            pause(following.failure(), following.hasMoved() || onlyWaits, nowNanos);
-            following.end().ifPresent(why -> end(why, known));
+            pause(resyncThread.failure(), resyncThread.failure() == null, nowNanos);
+        } else if (ended instanceof WatchReplication replication) {
+            copiesInRow = replication.hasMoved() ? 0 : copiesInRow;
+            boolean onlyWaits = replication.end().equals(Optional.of(new End.RecheckSource()));
+            pause(replication.failure(), replication.hasMoved() || onlyWaits, nowNanos);
+            replication.end().ifPresent(why -> end(why, known));
         }
     }
 
@@ -245,14 +245,14 @@ public final class SourceFollower implements AutoCloseable {
     public CompletableFuture<?> verify(SourceClient source) {
         return CompletableFuture.supplyAsync(() -> here.verify(source), pool)
                 .thenCompose(Function.identity())
-                .handle((newest, refused) -> null);
+                .handle((head, refused) -> null);
     }
 
     /** Ends the current watch, so that no change is accepted until the source is verified again. Any thread may call. */
     public void interrupt(String why) {
         thread.execute(() -> {
-            if (attempt instanceof WatchReplication following) {
-                following.interrupt(why);
+            if (attempt instanceof WatchReplication replication) {
+                replication.interrupt(why);
             }
         });
     }
@@ -299,8 +299,8 @@ public final class SourceFollower implements AutoCloseable {
                 .setReceivedBytes(site.receivedBytes());
         site.client().map(SourceClient::heard).ifPresent(heard -> {
             long silentNanos = System.nanoTime() - heard.nanos();
-            status.setNewestRevision(heard.newest().revision())
-                    .setEtcd(heard.newest().etcd())
+            status.setNewestRevision(heard.head().revision())
+                    .setEtcd(heard.head().etcd())
                     .setHeardMillisAgo(TimeUnit.NANOSECONDS.toMillis(silentNanos))
                     .setConnected(silentNanos < SILENCE_NANOS);
         });
@@ -314,8 +314,8 @@ public final class SourceFollower implements AutoCloseable {
         if (last != null) {
             last.stop();
         }
-        if (last instanceof FullResyncThread copying) {
-            copying.join();
+        if (last instanceof FullResyncThread resyncThread) {
+            resyncThread.join();
         }
     }
 }

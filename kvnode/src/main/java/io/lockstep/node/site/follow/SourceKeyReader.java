@@ -59,10 +59,10 @@ final class SourceKeyReader {
     }
 
     /** Returns the next page of keys without their values, and advances the ranges. Blocks. */
-    List<KeyValue> list(KeyspacePaginator ranges, long revision) throws InterruptedException {
+    List<KeyValue> list(KeyspacePaginator paginator, long revision) throws InterruptedException {
         RangeRequest request = RangeRequest.newBuilder()
-                .setKey(ranges.from())
-                .setRangeEnd(ranges.end())
+                .setKey(paginator.from())
+                .setRangeEnd(paginator.end())
                 .setRevision(revision)
                 .setLimit(listedKeys)
                 .setKeysOnly(true)
@@ -75,9 +75,9 @@ final class SourceKeyReader {
                 throw failed;
             }
             listedKeys = Math.max(1, listedKeys / SHRINK_FACTOR);
-            return list(ranges, revision);
+            return list(paginator, revision);
         }
-        ranges.onPage(page, listedKeys);
+        paginator.onPage(page, listedKeys);
         if (page.getSerializedSize() < TARGET_BYTES / 2 && page.getKvsCount() > 0) {
             listedKeys = Math.min(MAX_LISTED_KEYS, 2 * listedKeys);
         }

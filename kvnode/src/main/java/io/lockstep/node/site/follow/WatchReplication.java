@@ -32,13 +32,13 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
             RevisionEventFetcher.MAX_BYTES,
             SiteMemory.OF_PROCESS.revisionBytes());
 
-    private final ReplicationContext link;
+    private final ReplicationContext context;
     private final Executor thread;
-    private final WatchToCommandPipeline feed;
+    private final WatchToCommandPipeline pipeline;
     private final long firstRevision;
 
     /** The watch that was opened while the source was copied; null if there was none, or it can't be continued. */
-    private @Nullable ResyncWatchBuffer early;
+    private @Nullable ResyncWatchBuffer resyncBuffer;
 
     private final boolean mayCopy;
 
@@ -78,24 +78,25 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
 
     /**
      * @param thread the thread that owns this object's state
-     * @param early the watch that ran during a copy; this attempt continues and closes it
+     * @param resyncBuffer the watch that ran during a copy; this attempt continues and closes it
      * @param mayCopy whether to end with {@link WatchToCommandPipeline.End.TooMany} if too much of an etcd's history is missing
      */
-    WatchReplication(ReplicationContext link, Executor thread, @Nullable ResyncWatchBuffer early, boolean mayCopy) {
-        this.link = link;
+    WatchReplication(
+            ReplicationContext context, Executor thread, @Nullable ResyncWatchBuffer resyncBuffer, boolean mayCopy) {
+        this.context = context;
         this.thread = thread;
-        this.early = early;
+        this.resyncBuffer = resyncBuffer;
         this.mayCopy = mayCopy;
-        this.firstRevision = link.local().revision();
-        this.feed = new WatchToCommandPipeline(LIMITS, link.record().getEpoch(), firstRevision);
-        var unused = link.local().verify(link.source()).whenCompleteAsync(this::begin, thread);
+        this.firstRevision = context.local().revision();
+        this.pipeline = new WatchToCommandPipeline(LIMITS, context.record().getEpoch(), firstRevision);
+        var unused = context.local().verify(context.source()).whenCompleteAsync(this::begin, thread);
     }
 
-    private void begin(@Nullable SourceHeadRevision newest, @Nullable Throwable failed) {
+    private void begin(@Nullable SourceHeadRevision head, @Nullable Throwable failed) {
         if (stopped) {
             return;
         }
-        if (newest == null) {
+        if (head == null) {
             FollowException refusal = FollowException.of(Objects.requireNonNull(failed));
             if (refusal.isRecheck()) {
                 recheckSource();
@@ -104,33 +105,33 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
             }
             return;
         }
-        sourceTimeline = newest.timeline();
-        namesTimelines = !newest.etcd();
-        watch = early == null ? null : early.continueFor(this, firstRevision + 1);
+        sourceTimeline = head.timeline();
+        namesTimelines = !head.etcd();
+        watch = resyncBuffer == null ? null : resyncBuffer.continueFor(this, firstRevision + 1);
         if (watch != null) {
             accepted = true;
             return;
         }
-        early = null;
-        if (isTooLong(newest, link.local().keysPerRevision())) {
-            feed.endFor(new WatchToCommandPipeline.End.TooMany(newest.revision() - firstRevision));
+        resyncBuffer = null;
+        if (isTooLong(head, context.local().keysPerRevision())) {
+            pipeline.endFor(new WatchToCommandPipeline.End.TooMany(head.revision() - firstRevision));
             return;
         }
-        watch = link.source().watch(allFrom(firstRevision + 1), this);
+        watch = context.source().watch(allFrom(firstRevision + 1), this);
     }
 
-    private boolean isTooLong(SourceHeadRevision newest, double keysEach) {
+    private boolean isTooLong(SourceHeadRevision head, double keysEach) {
         return mayCopy
-                && newest.etcd()
-                && !new EtcdCatchUpEstimate(link.local().revision(), newest.revision(), keysEach).isShort();
+                && head.etcd()
+                && !new EtcdCatchUpEstimate(context.local().revision(), head.revision(), keysEach).isShort();
     }
 
     private void recheckSource() {
-        feed.endFor(new WatchToCommandPipeline.End.RecheckSource());
+        pipeline.endFor(new WatchToCommandPipeline.End.RecheckSource());
     }
 
     void interrupt(String reason) {
-        feed.endFor(new WatchToCommandPipeline.End.Interrupted(reason));
+        pipeline.endFor(new WatchToCommandPipeline.End.Interrupted(reason));
     }
 
     static WatchCreateRequest allFrom(long revision) {
@@ -155,23 +156,23 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
                 if (namesTimelines && !isOfKnownHistory(answer)) {
                     recheckSource();
                 }
-                feed.onAnswer(answer);
+                pipeline.onAnswer(answer);
                 proceed();
             }
         });
     }
 
     private boolean isOfKnownHistory(WatchResponse answer) {
-        long newestMark = link.termIdOf(Long.MAX_VALUE);
+        long newestMark = context.termIdOf(Long.MAX_VALUE);
         return answer.getTimeline() == sourceTimeline && (newestMark == 0 || answer.getMark() == newestMark);
     }
 
     @Override
     public void onEnd(Status status) {
         Throwable failed = status.asRuntimeException();
-        thread.execute(() -> feed.endFor(
+        thread.execute(() -> pipeline.endFor(
                 SourceClient.isTooLarge(failed)
-                        ? new WatchToCommandPipeline.End.TooLarge(feed.last() + 1)
+                        ? new WatchToCommandPipeline.End.TooLarge(pipeline.last() + 1)
                         : new WatchToCommandPipeline.End.Interrupted(FollowException.describe(failed))));
     }
 
@@ -179,32 +180,33 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
         if (stopped) {
             return;
         }
-        feed.takeCommands().forEach(this::propose);
-        if (!awaitsAnswer && watch != null && feed.wantsMore()) {
+        pipeline.takeCommands().forEach(this::propose);
+        if (!awaitsAnswer && watch != null && pipeline.wantsMore()) {
             awaitsAnswer = true;
-            if (early == null) {
+            if (resyncBuffer == null) {
                 watch.next();
             } else {
-                early.next();
+                resyncBuffer.next();
             }
         }
     }
 
     private void propose(Follow command) {
-        if (link.local().copiesUsersWithoutAuth()) {
+        if (context.local().copiesUsersWithoutAuth()) {
             unprotected = unprotected.thenCompose(revision -> revision > command.getPreviousRevision()
                     ? CompletableFuture.completedFuture(revision)
                     : requireSourceWithoutAuth(command));
             order = CompletableFuture.allOf(order, unprotected);
         }
-        CompletableFuture<List<SourceLease>> leases = link.leases().ofChanges(command.getEventsList(), link.local());
+        CompletableFuture<List<SourceLease>> leases =
+                context.leases().ofChanges(command.getEventsList(), context.local());
         CompletableFuture<CompletableFuture<?>> proposed = afterRows(command)
                 .thenCombine(
                         leases,
-                        (before, known) -> link.propose(Command.newBuilder()
+                        (before, known) -> context.propose(Command.newBuilder()
                                 .setFollow(command.toBuilder()
-                                        .setTimeline(link.timeline())
-                                        .setMark(link.termIdOf(command.getPreviousRevision() + 1))
+                                        .setTimeline(context.timeline())
+                                        .setMark(context.termIdOf(command.getPreviousRevision() + 1))
                                         .addAllLeases(known))));
         order = proposed;
         var unused = proposed.thenCompose(outcome -> outcome)
@@ -219,7 +221,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
     private CompletableFuture<Long> requireSourceWithoutAuth(Follow command) {
         SiteStatusRequest request =
                 SiteStatusRequest.newBuilder().setLinearizable(true).build();
-        return link.source().status(request, SourceClient.ANSWER_TIMEOUT).thenApply(status -> {
+        return context.source().status(request, SourceClient.ANSWER_TIMEOUT).thenApply(status -> {
             long revision = status.getHeader().getRevision();
             if (status.getFitness().getAuthEnabled() || revision <= command.getPreviousRevision()) {
                 throw FollowException.recheckSource(); // the next attempt checks the source, and copies the users first
@@ -231,21 +233,21 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
     /** Completes once the earlier commands are proposed, and the rows of this one's shared keys are stored. */
     private CompletableFuture<?> afterRows(Follow command) {
         if (command.getEventsList().stream()
-                .noneMatch(event -> link.local().isShared(event.getKv().getKey()))) {
+                .noneMatch(event -> context.local().isShared(event.getKv().getKey()))) {
             return order;
         }
         inherited = inherited.thenCompose(revision -> revision > command.getPreviousRevision()
                 ? CompletableFuture.completedFuture(revision)
-                : link.local().inherit(link.source()));
+                : context.local().inherit(context.source()));
         return CompletableFuture.allOf(order, inherited);
     }
 
     private void onOutcome(@Nullable Throwable failed) {
         if (failed != null && ReplicationContext.isTooBusy(failed)) {
-            feed.onRefusal(); // the command is proposed again on a later tick
+            pipeline.onRefusal(); // the command is proposed again on a later tick
             return;
         }
-        feed.onOutcome(failed == null);
+        pipeline.onOutcome(failed == null);
         if (failed != null && failure == null && !isConsequence(failed)) {
             failure = FollowException.of(failed);
         }
@@ -262,23 +264,23 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
 
     @Override
     public void onTick(long nowNanos) {
-        feed.proposeAgain();
+        pipeline.proposeAgain();
         proceed();
         SourceWatch watched = watch;
-        if (watched == null || feed.end().isPresent()) {
+        if (watched == null || pipeline.end().isPresent()) {
             return;
         }
-        SourceClient.Heard heard = link.source().heard();
-        boolean isBehind = heard != null && heard.newest().revision() > feed.last();
+        SourceClient.Heard heard = context.source().heard();
+        boolean isBehind = heard != null && heard.head().revision() > pipeline.last();
         if (!awaitsAnswer || !isBehind || watched.receivedBytes() != movedBytes) {
             movedBytes = watched.receivedBytes();
             movedNanos = nowNanos;
-        } else if (link.silence().expires(feed.last(), nowNanos - movedNanos)) {
-            if (heard != null && isTooLong(heard.newest(), 0)) {
+        } else if (context.silence().expires(pipeline.last(), nowNanos - movedNanos)) {
+            if (heard != null && isTooLong(heard.head(), 0)) {
                 // The etcd may be silent because it is still reading its history. A new watch would make it start over,
                 // so copy the keys instead.
-                feed.endFor(
-                        new WatchToCommandPipeline.End.TooMany(heard.newest().revision() - feed.last()));
+                pipeline.endFor(
+                        new WatchToCommandPipeline.End.TooMany(heard.head().revision() - pipeline.last()));
             }
             interrupt("a member of the source sends nothing, although there are newer revisions");
             watched.leave();
@@ -288,12 +290,12 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
     @Override
     public void stop() {
         stopped = true;
-        if (early != null) {
-            early.close();
+        if (resyncBuffer != null) {
+            resyncBuffer.close();
         }
         SourceWatch watched = watch;
         if (watched != null) {
-            if (feed.end()
+            if (pipeline.end()
                     .filter(WatchToCommandPipeline.End.OutOfOrder.class::isInstance)
                     .isPresent()) {
                 watched.leave(); // another member may have the skipped revisions
@@ -305,26 +307,26 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
 
     @Override
     public boolean isOver() {
-        return stopped || feed.isOver();
+        return stopped || pipeline.isOver();
     }
 
     /** Whether the source is being watched, and this site has made progress or is up to date. */
     boolean isConnected() {
-        SourceClient.Heard heard = link.source().heard();
+        SourceClient.Heard heard = context.source().heard();
         return watch != null
                 && accepted
-                && feed.end().isEmpty()
-                && (hasMoved() || (heard != null && heard.newest().revision() <= firstRevision));
+                && pipeline.end().isEmpty()
+                && (hasMoved() || (heard != null && heard.head().revision() <= firstRevision));
     }
 
     /** Whether this site's revision has advanced since the attempt began. */
     boolean hasMoved() {
-        return link.local().revision() > firstRevision;
+        return context.local().revision() > firstRevision;
     }
 
     /** Returns why the watch can't continue. Empty if it can, or if a command failed: see {@link #failure}. */
     Optional<WatchToCommandPipeline.End> end() {
-        return feed.end();
+        return pipeline.end();
     }
 
     /**

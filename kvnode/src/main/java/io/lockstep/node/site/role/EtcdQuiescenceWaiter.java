@@ -45,20 +45,20 @@ final class EtcdQuiescenceWaiter {
      */
     CompletableFuture<PlannedSwitchover.Yielded> awaitQuiescence(SourceClient etcd, long deadlineNanos) {
         long askedNanos = System.nanoTime();
-        return etcd.newest(ANSWER)
+        return etcd.head(ANSWER)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(PlannedSwitchover.unreachable(failure)))
-                .thenCompose(newest -> {
+                .thenCompose(head -> {
                     long now = System.nanoTime();
-                    if (quiescence.isQuiescent(newest.revision(), askedNanos, now)) {
+                    if (quiescence.isQuiescent(head.revision(), askedNanos, now)) {
                         return leases.of(etcd, self)
                                 .exceptionallyCompose(failure ->
                                         CompletableFuture.failedFuture(PlannedSwitchover.unreachable(failure)))
-                                .thenApply(found -> new PlannedSwitchover.Yielded(stateOf(newest), found));
+                                .thenApply(found -> new PlannedSwitchover.Yielded(stateOf(head), found));
                     }
                     if (deadlineNanos - now < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
                         return CompletableFuture.failedFuture(new KvException.Failed(
                                 KvError.SITE_NOT_READY,
-                                "etcd must have had no writes for 5 s, but its newest revision " + newest.revision()
+                                "etcd must have had no writes for 5 s, but its newest revision " + head.revision()
                                         + " is only " + quiescence.millis(now) + " ms old" + writers()));
                     }
                     return CompletableFuture.supplyAsync(

@@ -170,8 +170,8 @@ public final class PlannedSwitchover {
                     "this site has yielded to " + source.name() + ", or has aborted the switch");
         }
         // The source reports that it still leads, but the member that answered may lag. Check with a linearizable call.
-        return client.newest(ANSWER)
-                .handle((newest, notLeading) -> newest != null
+        return client.head(ANSWER)
+                .handle((head, notLeading) -> head != null
                         ? RemoteSiteDescriptions.<SetSite>refused(
                                 "the site that this one follows still accepts writes: make it"
                                         + " yield first, as \"kv site switch\" does")

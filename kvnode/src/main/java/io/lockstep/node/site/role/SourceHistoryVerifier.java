@@ -64,13 +64,13 @@ public final class SourceHistoryVerifier {
                                     .thenCompose(found -> take(withContent(here, look, found), here, source))
                             : take(step, here, source);
                     CompletableFuture<SourceHeadRevision> registered = StandbyRegistration.isPossibleAt(source)
-                            ? checked.thenCompose(newest -> registration
+                            ? checked.thenCompose(head -> registration
                                     .register(here.site(), client, source.record())
-                                    .thenApply(done -> newest))
+                                    .thenApply(done -> head))
                             : checked;
-                    return registered.thenCompose(newest -> copyUsers(client)
+                    return registered.thenCompose(head -> copyUsers(client)
                             .thenCompose(done -> new SourceShareCopier(self, client).copy())
-                            .thenApply(done -> newest));
+                            .thenApply(done -> head));
                 });
     }
 

@@ -19,7 +19,7 @@ final class LinkHealth {
     /** The times and positions in a refusal change with each attempt, although its cause is the same. */
     private static final Pattern NUMBERS = Pattern.compile("\\d+");
 
-    private @Nullable LinkFailure trouble;
+    private @Nullable LinkFailure failure;
     private long pauseNanos;
     private boolean answers;
     private long answeredNanos;
@@ -74,12 +74,12 @@ final class LinkHealth {
     }
 
     void onTrouble(LinkFailure cause) {
-        trouble = cause;
+        failure = cause;
         progressed = false;
     }
 
     void onHealed() {
-        trouble = null;
+        failure = null;
         pauseNanos = 0;
     }
 
@@ -89,7 +89,7 @@ final class LinkHealth {
     }
 
     boolean hasTrouble() {
-        return trouble != null;
+        return failure != null;
     }
 
     /** Returns the backoff after a failure. It doubles with each failure in a row, up to the limit for that kind. */
@@ -103,8 +103,8 @@ final class LinkHealth {
     PeerLink link(String site, long nowNanos) {
         boolean connected = isConnected(nowNanos);
         PeerLink.Builder link = PeerLink.newBuilder().setSite(site).setConnected(connected);
-        if (trouble != null && (trouble.stops() || !connected || hasLasted(nowNanos))) {
-            link.setProblem(trouble.text()).setStopped(trouble.stops());
+        if (failure != null && (failure.stops() || !connected || hasLasted(nowNanos))) {
+            link.setProblem(failure.text()).setStopped(failure.stops());
         } else if (connected && peerIsFull) {
             link.setProblem("site " + site + " has the alarm NOSPACE, and can't merge the changes of this site: free"
                     + " space there, then run kv alarm disarm");
@@ -120,7 +120,7 @@ final class LinkHealth {
 
     /** Returns a line for each lasting failure, and one for its end. Call this after every event and on every tick. */
     Optional<LogLine> nextLogLine(long nowNanos) {
-        if (trouble == null) {
+        if (failure == null) {
             healthyNanos = nowNanos;
             if (logged.isEmpty() || !progressed) {
                 return Optional.empty();
@@ -128,12 +128,12 @@ final class LinkHealth {
             logged = "";
             return Optional.of(new LogLine(false, "the link works again"));
         }
-        String cause = trouble.stops() ? NUMBERS.matcher(trouble.text()).replaceAll("") : "passing";
+        String cause = failure.stops() ? NUMBERS.matcher(failure.text()).replaceAll("") : "passing";
         // If the peer of a stopped link is briefly unreachable, the reason that was logged still applies.
-        if (!hasLasted(nowNanos) || cause.equals(logged) || (!trouble.stops() && !logged.isEmpty())) {
+        if (!hasLasted(nowNanos) || cause.equals(logged) || (!failure.stops() && !logged.isEmpty())) {
             return Optional.empty();
         }
         logged = cause;
-        return Optional.of(new LogLine(true, trouble.text()));
+        return Optional.of(new LogLine(true, failure.text()));
     }
 }

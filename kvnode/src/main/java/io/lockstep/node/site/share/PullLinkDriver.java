@@ -22,9 +22,9 @@ final class PullLinkDriver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PullLinkDriver.class);
 
     private final Setup setup;
-    private final PeerPullClient connection;
+    private final PeerPullClient pullClient;
     private final LinkHealth health;
-    private final PullLinkStateMachine core;
+    private final PullLinkStateMachine stateMachine;
 
     private final PeerEndpointFallback fallback = new PeerEndpointFallback();
 
@@ -45,20 +45,20 @@ final class PullLinkDriver implements AutoCloseable {
     private boolean hasUsedPermit;
 
     /** Written by the share thread, read by any other. */
-    private volatile LinkStatusSnapshot report;
+    private volatile LinkStatusSnapshot status;
 
     /** @param clock measures the age of a request, which becomes the link's staleness bound */
-    record Setup(LocalSharingNode site, Executor thread, StalenessBound clock, PageMemory memory) {}
+    record Setup(LocalSharingNode node, Executor thread, StalenessBound clock, PageMemory memory) {}
 
-    PullLinkDriver(Setup setup, PeerPullClient connection, Share share, Peer peer) {
+    PullLinkDriver(Setup setup, PeerPullClient pullClient, Share share, Peer peer) {
         long nowNanos = System.nanoTime();
         this.setup = setup;
-        this.connection = connection;
+        this.pullClient = pullClient;
         this.share = share;
         this.peer = peer;
         this.health = new LinkHealth(nowNanos);
-        this.core = new PullLinkStateMachine(share, peer, health, nowNanos);
-        this.report = core.report(nowNanos);
+        this.stateMachine = new PullLinkStateMachine(share, peer, health, nowNanos);
+        this.status = stateMachine.status(nowNanos);
     }
 
     void onTick() {
@@ -77,21 +77,23 @@ final class PullLinkDriver implements AutoCloseable {
         }
         long nowNanos = System.nanoTime();
         boolean isListed = readRecord();
-        core.onRecord(share, peer, nowNanos);
+        stateMachine.onRecord(share, peer, nowNanos);
         event.accept(nowNanos);
-        if (isListed && setup.site().leads()) {
-            connection.use(fallback.current().isEmpty() ? peer.getEndpointsList() : fallback.current());
-            core.nextMerge(nowNanos, setup.site().clock().wallMillis()).ifPresent(this::merge);
-            core.nextPull(nowNanos, setup.clock().timestamp()::ageMillis).ifPresent(request -> due = request);
+        if (isListed && setup.node().leads()) {
+            pullClient.use(fallback.current().isEmpty() ? peer.getEndpointsList() : fallback.current());
+            stateMachine.nextMerge(nowNanos, setup.node().clock().wallMillis()).ifPresent(this::merge);
+            stateMachine
+                    .nextPull(nowNanos, setup.clock().timestamp()::ageMillis)
+                    .ifPresent(request -> due = request);
             pullIfDue();
         }
         health.nextLogLine(nowNanos).ifPresent(this::log);
-        report = core.report(nowNanos);
+        status = stateMachine.status(nowNanos);
     }
 
     /** @return false if the prefix or the peer is gone, so that the next tick closes this link */
     private boolean readRecord() {
-        for (Share each : setup.site().shares()) {
+        for (Share each : setup.node().shares()) {
             if (each.getPrefix().equals(share.getPrefix())) {
                 for (Peer listed : each.getPeersList()) {
                     if (listed.getSite().equals(peer.getSite())) {
@@ -106,7 +108,7 @@ final class PullLinkDriver implements AutoCloseable {
     }
 
     private void pullIfDue() {
-        if (hasUsedPermit && !core.holdsPage()) {
+        if (hasUsedPermit && !stateMachine.holdsPage()) {
             hasUsedPermit = false;
             setup.memory().release(this);
         }
@@ -119,8 +121,8 @@ final class PullLinkDriver implements AutoCloseable {
 
     private void pull(PullRequest request) {
         List<String> detour = fallback.current();
-        var unused = connection
-                .pull(setup.site().introduced(request), setup.memory().maxPageBytes(needsPermit))
+        var unused = pullClient
+                .pull(setup.node().introduced(request), setup.memory().maxPageBytes(needsPermit))
                 .whenComplete((page, failure) -> later(nowNanos -> {
                     hasUsedPermit = needsPermit;
                     if (failure == null) {
@@ -130,7 +132,7 @@ final class PullLinkDriver implements AutoCloseable {
                         due = request;
                     } else {
                         needsPermit = false;
-                        core.onPullFailed(troubleOf(failure, nowNanos), nowNanos);
+                        stateMachine.onPullFailed(failureOf(failure, nowNanos), nowNanos);
                     }
                 }));
     }
@@ -139,31 +141,32 @@ final class PullLinkDriver implements AutoCloseable {
         needsPermit =
                 !page.getComplete() && page.getSerializedSize() > setup.memory().maxPageBytes(false);
         fallback.onPage();
-        core.onPage(page.toBuilder().clearFoundAt().addAllFoundAt(detour).build(), nowNanos);
+        stateMachine.onPage(
+                page.toBuilder().clearFoundAt().addAllFoundAt(detour).build(), nowNanos);
     }
 
     /** If a fallback endpoint fails too, the operator needs the failure at the recorded endpoints instead. */
-    private LinkFailure troubleOf(Throwable failure, long nowNanos) {
-        LinkFailure trouble = LinkFailureClassifier.ofPull(peer, failure);
+    private LinkFailure failureOf(Throwable failure, long nowNanos) {
+        LinkFailure linkFailure = LinkFailureClassifier.ofPull(peer, failure);
         if (!fallback.current().isEmpty()) {
             fallback.onFallbackFailed();
-            return LinkFailureClassifier.isPeersRefusal(failure) ? trouble : Objects.requireNonNull(atHome);
+            return LinkFailureClassifier.isPeersRefusal(failure) ? linkFailure : Objects.requireNonNull(atHome);
         }
-        atHome = trouble;
-        if (PeerRelocationRules.arePossible(share) && (trouble.stops() || health.hasLasted(nowNanos))) {
+        atHome = linkFailure;
+        if (PeerRelocationRules.arePossible(share) && (linkFailure.stops() || health.hasLasted(nowNanos))) {
             fallback.onPeerGone(peer, LinkFailureClassifier.leadingSite(failure));
         }
-        return trouble;
+        return linkFailure;
     }
 
     private void merge(Page page) {
-        var unused = setup.site()
+        var unused = setup.node()
                 .propose(Command.newBuilder().setMergePage(page))
                 .whenComplete((done, failure) -> later(nowNanos -> {
                     if (failure == null) {
-                        core.onMerged();
+                        stateMachine.onMerged();
                     } else {
-                        core.onMergeFailed(LinkFailureClassifier.ofMerge(peer, failure), nowNanos);
+                        stateMachine.onMergeFailed(LinkFailureClassifier.ofMerge(peer, failure), nowNanos);
                     }
                 }));
     }
@@ -183,13 +186,13 @@ final class PullLinkDriver implements AutoCloseable {
 
     /** Any thread may call. */
     PeerLink status() {
-        return report.read(connection.receivedBytes());
+        return status.read(pullClient.receivedBytes());
     }
 
     @Override
     public void close() {
         closed = true;
         setup.memory().release(this);
-        connection.close();
+        pullClient.close();
     }
 }

@@ -127,12 +127,12 @@ final class PullLinkStateMachine {
         health.onAnswer(nowNanos);
     }
 
-    void onPullFailed(LinkFailure trouble, long nowNanos) {
+    void onPullFailed(LinkFailure failure, long nowNanos) {
         Asked asked = Objects.requireNonNull(pulling);
         pulling = null;
         if (fitsRecord(asked)) {
-            health.onNoAnswer(trouble);
-            pause(trouble, nowNanos);
+            health.onNoAnswer(failure);
+            pause(failure, nowNanos);
         }
     }
 
@@ -178,19 +178,19 @@ final class PullLinkStateMachine {
         merging = null;
     }
 
-    void onMergeFailed(LinkFailure trouble, long nowNanos) {
+    void onMergeFailed(LinkFailure failure, long nowNanos) {
         Asked asked = Objects.requireNonNull(merging).asked();
         // If the record has changed, an earlier proposal or an operator has made this page obsolete. That is not a
         // failure.
         boolean fits = fitsRecord(asked);
         // An overloaded site admits writes first come, first served. So retry the same page: while it was being fetched
         // again, this site's clients would starve the link.
-        repeats = fits && trouble.kind() == LinkFailure.Kind.BUSY;
+        repeats = fits && failure.kind() == LinkFailure.Kind.BUSY;
         if (!repeats) {
             merging = null;
         }
         if (fits) {
-            pause(trouble, nowNanos);
+            pause(failure, nowNanos);
         }
     }
 
@@ -215,12 +215,12 @@ final class PullLinkStateMachine {
         }
     }
 
-    private void pause(LinkFailure trouble, long nowNanos) {
-        health.onTrouble(trouble);
-        notBeforeNanos = nowNanos + health.nextPauseNanos(trouble);
+    private void pause(LinkFailure failure, long nowNanos) {
+        health.onTrouble(failure);
+        notBeforeNanos = nowNanos + health.nextPauseNanos(failure);
     }
 
-    LinkStatusSnapshot report(long nowNanos) {
+    LinkStatusSnapshot status(long nowNanos) {
         return new LinkStatusSnapshot(health.link(peer.getSite(), nowNanos), proven);
     }
 }

@@ -15,7 +15,7 @@ final class ShareGarbageCollectionLoop {
     /** How often a prefix is checked for expired versions and tombstones, and a failed command is retried. */
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final LocalSharingNode site;
+    private final LocalSharingNode node;
     private final ByteString prefix;
     private final Executor thread;
     private final LongSupplier nanoTime;
@@ -24,8 +24,8 @@ final class ShareGarbageCollectionLoop {
     private boolean failed;
     private long checkedNanos;
 
-    ShareGarbageCollectionLoop(LocalSharingNode site, ByteString prefix, Executor thread, LongSupplier nanoTime) {
-        this.site = site;
+    ShareGarbageCollectionLoop(LocalSharingNode node, ByteString prefix, Executor thread, LongSupplier nanoTime) {
+        this.node = node;
         this.prefix = prefix;
         this.thread = thread;
         this.nanoTime = nanoTime;
@@ -41,9 +41,9 @@ final class ShareGarbageCollectionLoop {
 
     private void check() {
         checkedNanos = nanoTime.getAsLong();
-        if (site.leads() && site.isDue(prefix)) {
+        if (node.leads() && node.isDue(prefix)) {
             inFlight = true;
-            var unused = site.propose(Command.newBuilder().setTendShare(prefix))
+            var unused = node.propose(Command.newBuilder().setTendShare(prefix))
                     .whenComplete((done, failure) -> thread.execute(() -> onOutcome(failure != null)));
         }
     }

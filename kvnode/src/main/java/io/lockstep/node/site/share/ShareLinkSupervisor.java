@@ -38,7 +38,7 @@ public final class ShareLinkSupervisor implements AutoCloseable {
     private static final long CLOSE_SECONDS = 10;
     private static final long EXAMINE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final LocalSharingNode site;
+    private final LocalSharingNode node;
     private final SiteAccess access;
     private final EventLoops loops;
     private final StalenessBound clock;
@@ -69,8 +69,8 @@ public final class ShareLinkSupervisor implements AutoCloseable {
     private record Name(ByteString prefix, String peer) {}
 
     /** @param maxClockDrift how much the rate of the monotonic clock may be off, as a fraction */
-    public ShareLinkSupervisor(LocalSharingNode site, SiteAccess access, EventLoops loops, double maxClockDrift) {
-        this.site = site;
+    public ShareLinkSupervisor(LocalSharingNode node, SiteAccess access, EventLoops loops, double maxClockDrift) {
+        this.node = node;
         this.access = access;
         this.loops = loops;
         this.clock = new StalenessBound(maxClockDrift);
@@ -84,7 +84,7 @@ public final class ShareLinkSupervisor implements AutoCloseable {
     }
 
     private List<Share> served() {
-        return !closed && site.leads() ? site.shares() : List.of();
+        return !closed && node.leads() ? node.shares() : List.of();
     }
 
     private void execute(Runnable task) {
@@ -110,7 +110,7 @@ public final class ShareLinkSupervisor implements AutoCloseable {
                     .computeIfAbsent(
                             share.getPrefix(),
                             prefix ->
-                                    new ShareGarbageCollectionLoop(site, prefix, this::execute, site.clock()::nanoTime))
+                                    new ShareGarbageCollectionLoop(node, prefix, this::execute, node.clock()::nanoTime))
                     .onTick(share);
         }
     }
@@ -130,7 +130,7 @@ public final class ShareLinkSupervisor implements AutoCloseable {
 
     private PullLinkDriver open(Share share, Peer peer) {
         AtomicBoolean hasWarned = new AtomicBoolean();
-        PeerPullClient connection = new PeerPullClient((endpoints, received) -> {
+        PeerPullClient pullClient = new PeerPullClient((endpoints, received) -> {
             SourceClient client = new SourceClient(endpoints, access, loops, received);
             client.plaintextWarning()
                     .filter(warning -> !hasWarned.getAndSet(true))
@@ -138,7 +138,7 @@ public final class ShareLinkSupervisor implements AutoCloseable {
             return client;
         });
         return new PullLinkDriver(
-                new PullLinkDriver.Setup(site, this::execute, clock, pageMemory), connection, share, peer);
+                new PullLinkDriver.Setup(node, this::execute, clock, pageMemory), pullClient, share, peer);
     }
 
     /** Passes the endpoints that a peer has announced to its link. Any thread may call. */
@@ -156,7 +156,7 @@ public final class ShareLinkSupervisor implements AutoCloseable {
 
     /** Returns the states of a prefix's links, in the order of its peers. Any thread may call. */
     public List<PeerLink> status(ByteString prefix) {
-        return site.shares().stream()
+        return node.shares().stream()
                 .filter(share -> share.getPrefix().equals(prefix))
                 .flatMap(share -> share.getPeersList().stream())
                 .map(peer -> status(prefix, peer.getSite())

@@ -33,42 +33,41 @@ public final class SiteStatusProbe {
         if (!site.leads()) {
             return CompletableFuture.completedFuture(SiteProbeResult.at(site, false));
         }
-        return client.newest(timeout)
-                .thenCompose(newest -> {
-                    if (isOf(newest, site)) {
-                        return CompletableFuture.completedFuture(serving(site, newest));
+        return client.head(timeout)
+                .thenCompose(head -> {
+                    if (isOf(head, site)) {
+                        return CompletableFuture.completedFuture(serving(site, head));
                     }
                     // The member's first answer was stale. It has caught up since, so ask for its record again.
                     return client.status(SiteStatusRequest.getDefaultInstance(), timeout)
                             .thenApply(status -> RemoteSiteDescriptions.state(
                                     status, site.site().getEndpointsList()))
-                            .thenApply(
-                                    now -> isOf(newest, now) ? serving(now, newest) : SiteProbeResult.at(now, false));
+                            .thenApply(now -> isOf(head, now) ? serving(now, head) : SiteProbeResult.at(now, false));
                 })
                 .exceptionally(failure -> isLost(failure) ? SiteProbeResult.at(site, false) : failed(failure));
     }
 
-    private static boolean isOf(SourceHeadRevision newest, SiteState site) {
+    private static boolean isOf(SourceHeadRevision head, SiteState site) {
         return site.leads()
-                && newest.clusterId() == site.clusterId()
-                && newest.epoch() == site.epoch()
-                && newest.timeline() == TimelineLists.newestId(site.timelines())
-                && newest.termId() == TermIdLists.at(site.record().getMarksList(), newest.revision());
+                && head.clusterId() == site.clusterId()
+                && head.epoch() == site.epoch()
+                && head.timeline() == TimelineLists.newestId(site.timelines())
+                && head.termId() == TermIdLists.at(site.record().getMarksList(), head.revision());
     }
 
-    private static SiteProbeResult serving(SiteState site, SourceHeadRevision newest) {
+    private static SiteProbeResult serving(SiteState site, SourceHeadRevision head) {
         return SiteProbeResult.at(
-                new SiteState(site.site(), newest.revision(), site.record(), site.fitness(), site.software()), true);
+                new SiteState(site.site(), head.revision(), site.record(), site.fitness(), site.software()), true);
     }
 
     private static CompletableFuture<SiteProbeResult> lookAtEtcd(
             SourceClient client, List<String> endpoints, Duration timeout) {
-        return client.newest(timeout)
-                .handle((newest, failure) -> failure != null
+        return client.head(timeout)
+                .handle((head, failure) -> failure != null
                         ? failed(failure)
                         : SiteProbeResult.at(
                                 RemoteSiteDescriptions.etcd(
-                                        RemoteSiteDescriptions.site(newest.clusterId(), endpoints), newest.revision()),
+                                        RemoteSiteDescriptions.site(head.clusterId(), endpoints), head.revision()),
                                 true));
     }
 

@@ -70,7 +70,7 @@ public final class SourceClient implements AutoCloseable {
     private volatile @Nullable Heard heard;
 
     /** @param nanos when the answer arrived, by {@link System#nanoTime} */
-    public record Heard(SourceHeadRevision newest, long nanos) {}
+    public record Heard(SourceHeadRevision head, long nanos) {}
 
     /** @param isDownload whether the call outlasts its deadline while its answer is arriving */
     private record Call<Q, A>(
@@ -135,10 +135,10 @@ public final class SourceClient implements AutoCloseable {
     }
 
     /** Fetches the other site's newest revision, which includes every write acknowledged there before this call. */
-    public CompletableFuture<SourceHeadRevision> newest(Duration timeout) {
-        return ask(timeout).thenApply(newest -> {
-            heard = new Heard(newest, System.nanoTime());
-            return newest;
+    public CompletableFuture<SourceHeadRevision> head(Duration timeout) {
+        return ask(timeout).thenApply(head -> {
+            heard = new Heard(head, System.nanoTime());
+            return head;
         });
     }
 
@@ -343,7 +343,7 @@ public final class SourceClient implements AutoCloseable {
         return endpoint().toString();
     }
 
-    /** Returns the last result of {@link #newest}, or null if there is none yet. */
+    /** Returns the last result of {@link #head}, or null if there is none yet. */
     public @Nullable Heard heard() {
         return heard;
     }

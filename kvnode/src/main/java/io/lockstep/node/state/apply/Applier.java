@@ -29,7 +29,7 @@ import java.util.List;
  */
 @ApplyThread
 final class Applier {
-    private final StateDependencies setup;
+    private final StateDependencies dependencies;
     private final OpenStateDatabase state;
     private final ReadViewPublisher views;
     private final StateHousekeeping housekeeping;
@@ -55,8 +55,12 @@ final class Applier {
     private boolean hasUnpublished;
     private boolean failed;
 
-    Applier(StateDependencies setup, OpenStateDatabase state, ReadViewPublisher views, StateHousekeeping housekeeping) {
-        this.setup = setup;
+    Applier(
+            StateDependencies dependencies,
+            OpenStateDatabase state,
+            ReadViewPublisher views,
+            StateHousekeeping housekeeping) {
+        this.dependencies = dependencies;
         this.state = state;
         this.views = views;
         this.housekeeping = housekeeping;
@@ -80,14 +84,14 @@ final class Applier {
             return;
         }
         if (!hasUnpublished) {
-            batchBeganNanos = setup.nanoTime().getAsLong();
+            batchBeganNanos = dependencies.nanoTime().getAsLong();
         }
         try {
             CommandBatch batch = LogEntryDecoder.decode(entry);
             state.raiseLevel(batch.getFeatureLevel());
             state.beginEntry(batch.getTimeMillis());
             if (state.database().waitsForDisk()) {
-                setup.prefetcher().read(state.database(), PrefetchKeys.of(batch.getCommandsList()));
+                dependencies.prefetcher().read(state.database(), PrefetchKeys.of(batch.getCommandsList()));
             }
             execute(batch.getCommandsList(), index, term);
         } catch (RuntimeException e) {
@@ -114,9 +118,9 @@ final class Applier {
     }
 
     private void execute(Command command, long term) {
-        boolean own = command.getOrigin().getMemberId() == setup.config().memberId()
-                && command.getOrigin().getBootId() == setup.config().bootId();
-        long begunNanos = own ? setup.nanoTime().getAsLong() : 0;
+        boolean own = command.getOrigin().getMemberId() == dependencies.config().memberId()
+                && command.getOrigin().getBootId() == dependencies.config().bootId();
+        long begunNanos = own ? dependencies.nanoTime().getAsLong() : 0;
         CommandExecutor.Outcome outcome = state.execute(command, term, own);
         commandsInBatch += Math.max(1, command.getBatch().getWritesCount());
         hasUnpublished = true;
@@ -129,13 +133,13 @@ final class Applier {
                     outcome.response(),
                     outcome.rejection(),
                     outcome.detail(),
-                    setup.nanoTime().getAsLong() - begunNanos,
+                    dependencies.nanoTime().getAsLong() - begunNanos,
                     outcome.delivered()));
         }
     }
 
     private boolean isBatchFull() {
-        return batchIsClosed || commandsInBatch >= setup.limits().batch().commands() || state.isBatchFull();
+        return batchIsClosed || commandsInBatch >= dependencies.limits().batch().commands() || state.isBatchFull();
     }
 
     /**
@@ -161,9 +165,9 @@ final class Applier {
         int commands = commandsInBatch;
         long puts = state.batchPuts();
         RevisionBounds before = published;
-        long beginNanos = setup.nanoTime().getAsLong();
+        long beginNanos = dependencies.nanoTime().getAsLong();
         List<KeyChange> changes = views.writeAndPublish(reached);
-        long writeNanos = setup.nanoTime().getAsLong() - beginNanos;
+        long writeNanos = dependencies.nanoTime().getAsLong() - beginNanos;
         published = state.revisions();
         hasUnpublished = false;
         batchIsClosed = false;
@@ -185,7 +189,7 @@ final class Applier {
      * a call that has waited for this view.
      */
     private void report(AppliedChanges changes, long writeNanos) {
-        ApplyListener listener = setup.listener();
+        ApplyListener listener = dependencies.listener();
         listener.onWritten(writeNanos);
         List<AuthEvent> authEvents = state.takeAuthEvents();
         if (!authEvents.isEmpty()) {

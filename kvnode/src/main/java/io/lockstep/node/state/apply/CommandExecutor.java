@@ -30,7 +30,7 @@ final class CommandExecutor {
     /** The outcome of a command; see {@link CommandResult}. The response may be incomplete if no answer was wanted. */
     record Outcome(@Nullable Message response, @Nullable KvError rejection, String detail, Runnable delivered) {}
 
-    private final StateDependencies setup;
+    private final StateDependencies dependencies;
     private final MvccWriter writer;
     private final KeyCommands keys;
     private final LeaseCommands leases;
@@ -40,7 +40,7 @@ final class CommandExecutor {
     private final SiteCommands sites;
     private final ShareCommands shares;
     private final LeaseKeyLookup leaseKeys;
-    private final DeduplicationTable writers;
+    private final DeduplicationTable deduplication;
     private final ApplyBatch batch;
 
     /** The term of the log entry that holds the current command. */
@@ -51,7 +51,7 @@ final class CommandExecutor {
     private boolean answered;
 
     /** The reads and the previous values of the current write, if it may have any. */
-    private @Nullable WriteTxnRangeReader reads;
+    private @Nullable WriteTxnRangeReader rangeReader;
 
     private @Nullable PreviousValues previous;
 
@@ -61,24 +61,26 @@ final class CommandExecutor {
     private long changedBytes;
     private int level;
 
-    CommandExecutor(StateDependencies setup, ApplyBatch batch, MvccWriter writer) {
-        LeaseTable leaseTable =
-                new LeaseTable(batch, LeaseLimits.of(setup.limits().batch().commandChangeBytes()));
-        this.setup = setup;
+    CommandExecutor(StateDependencies dependencies, ApplyBatch batch, MvccWriter writer) {
+        LeaseTable leaseTable = new LeaseTable(
+                batch, LeaseLimits.of(dependencies.limits().batch().commandChangeBytes()));
+        this.dependencies = dependencies;
         this.writer = writer;
         this.keys = new KeyCommands(writer, leaseTable);
-        this.leases = new LeaseCommands(leaseTable, writer, setup.listener().leases());
+        this.leases =
+                new LeaseCommands(leaseTable, writer, dependencies.listener().leases());
         this.members = new MemberCommands(batch);
         this.alarms = new AlarmTable(batch);
         this.auth = new AuthTable(batch);
         this.sites = new SiteCommands(
                 batch,
                 new StandbyChangeApplier(
-                        writer, new StandbyLeaseMirror(batch, setup.listener().leases())),
-                setup.config().clusterId());
+                        writer,
+                        new StandbyLeaseMirror(batch, dependencies.listener().leases())),
+                dependencies.config().clusterId());
         this.shares = new ShareCommands(batch, writer);
         this.leaseKeys = leaseTable.reader()::nextKey;
-        this.writers = new DeduplicationTable(batch, setup.limits().writers());
+        this.deduplication = new DeduplicationTable(batch, dependencies.limits().deduplication());
         this.batch = batch;
         useLevel(StateMetadataRows.levelInUse(batch));
     }
@@ -167,7 +169,7 @@ final class CommandExecutor {
      * @throws KvException.Rejected after undoing its changes
      */
     Message atomically(Command command) {
-        reads = null;
+        rangeReader = null;
         previous = null;
         try {
             alarms.requireAllowed(command);
@@ -193,7 +195,7 @@ final class CommandExecutor {
      */
     @Nullable
     KvException whyUnanswered() {
-        KvError shortage = reads == null ? null : reads.shortage();
+        KvError shortage = rangeReader == null ? null : rangeReader.shortage();
         if (shortage != null) {
             return changedBytes > 0 ? new KvException.Unknown(KvError.ANSWER_LOST) : new KvException.Failed(shortage);
         }
@@ -231,7 +233,9 @@ final class CommandExecutor {
     }
 
     Message batch(Command command) {
-        return new NumberedBatchExecutor(this, command, setup.limits().writers().batchChangeBytes()).execute(writers);
+        return new NumberedBatchExecutor(
+                        this, command, dependencies.limits().deduplication().batchChangeBytes())
+                .execute(deduplication);
     }
 
     Message add(Command command) {
@@ -264,8 +268,8 @@ final class CommandExecutor {
     }
 
     Message txn(Command command) {
-        WriteTxnRangeReader own = new WriteTxnRangeReader(writer, setup.nanoTime());
-        reads = own;
+        WriteTxnRangeReader own = new WriteTxnRangeReader(writer, dependencies.nanoTime());
+        rangeReader = own;
         releases.add(own::close);
         return new TxnExecutor(writer, keys, own, previousValues(true)).execute(command.getTxn());
     }
@@ -287,8 +291,8 @@ final class CommandExecutor {
         return response;
     }
 
-    DeduplicationTable writers() {
-        return writers;
+    DeduplicationTable deduplication() {
+        return deduplication;
     }
 
     ShareTable shares() {

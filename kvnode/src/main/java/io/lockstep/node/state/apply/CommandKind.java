@@ -136,7 +136,7 @@ public record CommandKind(
             case BATCH ->
                 row(KEYS, (user, c) -> user.keys(), CommandExecutor::batch).withLevel(c -> 3);
             case FORGET_WRITERS ->
-                row(OTHER, MEMBERS_ONLY, (on, c) -> on.writers().expire(c.getForgetWriters()))
+                row(OTHER, MEMBERS_ONLY, (on, c) -> on.deduplication().expire(c.getForgetWriters()))
                         .withLevel(c -> 3);
             case ADD ->
                 row(WRITES, (user, c) -> user.keys().add(c.getAdd()), CommandExecutor::add)

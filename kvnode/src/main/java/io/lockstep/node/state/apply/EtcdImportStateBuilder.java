@@ -43,12 +43,12 @@ public final class EtcdImportStateBuilder implements AutoCloseable {
     public record Result(int format, RevisionBounds revisions, long keys, byte[] digest) {}
 
     private final StorageMemory memory = new StorageMemory(MEMORY_BYTES, MEMORY_BYTES);
-    private final StateDependencies setup;
+    private final StateDependencies dependencies;
     private final Database database;
     private final ApplyBatch batch;
     private final KeyHistoryImporter keys;
     private final LeaseTable leases;
-    private final EtcdReplayDivergenceCheck rules = new EtcdReplayDivergenceCheck();
+    private final EtcdReplayDivergenceCheck divergenceCheck = new EtcdReplayDivergenceCheck();
     private @Nullable MvccWriter writer;
     private @Nullable CommandExecutor executor;
 
@@ -60,8 +60,8 @@ public final class EtcdImportStateBuilder implements AutoCloseable {
      */
     public EtcdImportStateBuilder(Path directory, long clusterId, long compactRevision) throws IOException {
         StateConfig config = new StateConfig(directory, clusterId, 0, 0, List.of(), StateLimits.defaults());
-        this.setup = new StateDependencies(config, ApplyListener.NONE, () -> 0, StateDirectory.open(directory));
-        this.database = Database.open(setup.directory().newDatabase(), memory);
+        this.dependencies = new StateDependencies(config, ApplyListener.NONE, () -> 0, StateDirectory.open(directory));
+        this.database = Database.open(dependencies.directory().newDatabase(), memory);
         this.batch = new ApplyBatch(database);
         this.keys = new KeyHistoryImporter(batch, compactRevision);
         this.leases = new LeaseTable(batch, LeaseLimits.NONE);
@@ -113,8 +113,9 @@ public final class EtcdImportStateBuilder implements AutoCloseable {
             }
         });
         batch.write();
-        writer = new MvccWriter(batch, keys.revisions(), setup.limits().batch().commandChangeBytes());
-        executor = new CommandExecutor(setup, batch, writer);
+        writer = new MvccWriter(
+                batch, keys.revisions(), dependencies.limits().batch().commandChangeBytes());
+        executor = new CommandExecutor(dependencies, batch, writer);
         return lost[0];
     }
 
@@ -125,11 +126,11 @@ public final class EtcdImportStateBuilder implements AutoCloseable {
      */
     public void execute(Command command) {
         CommandExecutor on = Objects.requireNonNull(executor);
-        rules.before(command, on.alarms().raised(), on.auth().permissions());
+        divergenceCheck.before(command, on.alarms().raised(), on.auth().permissions());
         CommandExecutor.Outcome outcome = on.execute(command, 0, false);
         outcome.delivered().run();
         KvError rejection = outcome.rejection();
-        if (rejection != null && !rules.rejectsToo(command, rejection)) {
+        if (rejection != null && !divergenceCheck.rejectsToo(command, rejection)) {
             throw new IllegalArgumentException(rejection.text());
         }
         writeIfFull();
@@ -139,7 +140,8 @@ public final class EtcdImportStateBuilder implements AutoCloseable {
         RevisionBounds revisions = Objects.requireNonNull(writer).revisions();
         int format = StateFormatVersion.of(FeatureLevel.FIRST);
         StateMetadataRows.putIdentity(
-                batch, new StateMetadataRows.Identity(format, setup.config().clusterId()));
+                batch,
+                new StateMetadataRows.Identity(format, dependencies.config().clusterId()));
         StateMetadataRows.putPosition(batch, AppliedPosition.NOTHING, revisions);
         write();
         database.flush();

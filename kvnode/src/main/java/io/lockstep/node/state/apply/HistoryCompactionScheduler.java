@@ -32,8 +32,8 @@ final class HistoryCompactionScheduler {
     private final NavigableMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();
 
     HistoryCompactionScheduler(
-            StateDependencies setup, ReadViewPublisher views, Executor background, Runnable afterRemoval) {
-        this.nanoTime = setup.nanoTime();
+            StateDependencies dependencies, ReadViewPublisher views, Executor background, Runnable afterRemoval) {
+        this.nanoTime = dependencies.nanoTime();
         this.views = views;
         this.background = background;
         this.afterRemoval = afterRemoval;
@@ -43,7 +43,7 @@ final class HistoryCompactionScheduler {
     void removeUpTo(OpenStateDatabase state, long revision) {
         background.execute(() -> {
             long startNanos = nanoTime.getAsLong();
-            if (state == views.live() && state.use(() -> state.compactor().step(revision))) {
+            if (state == views.state() && state.use(() -> state.compactor().step(revision))) {
                 afterStep(state, revision, nanoTime.getAsLong() - startNanos);
             }
         });
@@ -71,7 +71,7 @@ final class HistoryCompactionScheduler {
     /** Completes once all history up to this revision is removed. Any thread. */
     CompletableFuture<Void> removed(long revision) {
         synchronized (waiters) {
-            if (views.live().compactor().doneTo() >= revision) {
+            if (views.state().compactor().doneTo() >= revision) {
                 return CompletableFuture.completedFuture(null);
             }
             return waiters.computeIfAbsent(revision, r -> new CompletableFuture<>())

@@ -28,20 +28,20 @@ import org.jspecify.annotations.Nullable;
 final class LeaseCommands {
     private final LeaseTable table;
     private final MvccWriter writer;
-    private final LeaseListener events;
+    private final LeaseListener listener;
 
     /** The lease of the current command's put. Its TTL starts only if the command is committed. */
     private @Nullable Lease ofPut;
 
-    LeaseCommands(LeaseTable table, MvccWriter writer, LeaseListener events) {
+    LeaseCommands(LeaseTable table, MvccWriter writer, LeaseListener listener) {
         this.table = table;
         this.writer = writer;
-        this.events = events;
+        this.listener = listener;
     }
 
     LeaseGrantResponse grant(LeaseGrantRequest request) {
         Lease lease = table.grant(request.getID(), request.getTTL());
-        events.begins(lease);
+        listener.begins(lease);
         return LeaseGrantResponse.newBuilder()
                 .setID(lease.id())
                 .setTTL(lease.ttlSeconds())
@@ -67,7 +67,7 @@ final class LeaseCommands {
 
     void commitCommand() {
         if (ofPut != null) {
-            events.begins(ofPut);
+            listener.begins(ofPut);
             ofPut = null;
         }
     }
@@ -89,7 +89,7 @@ final class LeaseCommands {
         for (long id : request.getLeasesList()) {
             Lease lease = table.renew(id);
             if (lease != null) {
-                events.begins(lease);
+                listener.begins(lease);
             }
             renewed.addTtls(lease == null ? 0 : lease.ttlSeconds());
         }
@@ -118,6 +118,6 @@ final class LeaseCommands {
             table.detachAll(id, keys);
         }
         table.remove(id);
-        events.ended(id);
+        listener.ended(id);
     }
 }

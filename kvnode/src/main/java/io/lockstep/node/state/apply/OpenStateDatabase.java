@@ -22,10 +22,10 @@ import java.util.List;
 /**
  * The open database of the state, with its unwritten changes and everything that is derived from it. Installing a
  * snapshot replaces the whole object. Apply thread only, except for {@link #use}, {@link #ifWhole}, {@link #database},
- * {@link #compactor}, {@link #writers} and {@link #level}.
+ * {@link #compactor}, {@link #deduplication} and {@link #level}.
  */
 final class OpenStateDatabase {
-    private final StateDependencies setup;
+    private final StateDependencies dependencies;
     private final Database database;
     /** The unwritten changes. They overlay the database, so that each command sees the changes of earlier ones. */
     private final ApplyBatch batch;
@@ -46,30 +46,31 @@ final class OpenStateDatabase {
     private volatile ClusterFeatureLevel level;
 
     /** Written by the apply thread, read by the threads that issue tickets and by the clock thread. */
-    private volatile DeduplicationSummary writers;
+    private volatile DeduplicationSummary deduplication;
 
-    OpenStateDatabase(Database database, StateDependencies setup) {
+    OpenStateDatabase(Database database, StateDependencies dependencies) {
         StateMetadataRows.Position stored = StateMetadataRows.position(database);
-        this.setup = setup;
+        this.dependencies = dependencies;
         this.database = database;
         LargeDeletion.removeUnfinished(database, stored.revisions());
         this.fallback = new FallbackCheckpoint(
-                database, setup.directory(), bytes -> FreeSpace.fits(database.directory(), bytes));
-        this.batch = new ApplyBatch(database, setup.limits().batch().pieceBytes(), fallback);
-        this.writer =
-                new MvccWriter(batch, stored.revisions(), setup.limits().batch().commandChangeBytes());
-        this.executor = new CommandExecutor(setup, batch, writer);
-        this.compactor = new Compactor(database, setup.limits().maintenance().compactionStepChanges());
+                database, dependencies.directory(), bytes -> FreeSpace.fits(database.directory(), bytes));
+        this.batch = new ApplyBatch(database, dependencies.limits().batch().pieceBytes(), fallback);
+        this.writer = new MvccWriter(
+                batch, stored.revisions(), dependencies.limits().batch().commandChangeBytes());
+        this.executor = new CommandExecutor(dependencies, batch, writer);
+        this.compactor =
+                new Compactor(database, dependencies.limits().maintenance().compactionStepChanges());
         this.position = stored.applied();
         this.permissions = executor.auth().permissions();
         this.cluster = readCluster();
         this.level = readLevel();
-        this.writers = executor.writers().summary();
+        this.deduplication = executor.deduplication().summary();
     }
 
     private ClusterMetadata readCluster() {
         return new ClusterMetadata(
-                setup.config().clusterId(),
+                dependencies.config().clusterId(),
                 StateMetadataRows.members(database),
                 StateMetadataRows.gone(database),
                 executor.alarms().raised(),
@@ -90,9 +91,10 @@ final class OpenStateDatabase {
         if (featureLevel > level.inUse() && featureLevel > StateMetadataRows.levelInUse(batch)) {
             int format = StateFormatVersion.of(featureLevel);
             // Write the FORMAT file first: after a crash, older software must not open a state with newer commands.
-            setup.directory().writeFormat(format);
+            dependencies.directory().writeFormat(format);
             StateMetadataRows.putIdentity(
-                    batch, new StateMetadataRows.Identity(format, setup.config().clusterId()));
+                    batch,
+                    new StateMetadataRows.Identity(format, dependencies.config().clusterId()));
             batch.commitCommand();
             executor.useLevel(featureLevel);
             clusterChanged = true;
@@ -120,7 +122,7 @@ final class OpenStateDatabase {
 
     /** Whether the batch must be written before the next command. */
     boolean isBatchFull() {
-        return batch.sizeBytes() >= setup.limits().batch().bytes() || batch.mustBeWritten();
+        return batch.sizeBytes() >= dependencies.limits().batch().bytes() || batch.mustBeWritten();
     }
 
     /** The revisions after the last executed command, even if its batch is not written yet. */
@@ -139,7 +141,7 @@ final class OpenStateDatabase {
         StateMetadataRows.putPosition(batch, reached, writer.revisions());
         batch.write();
         position = reached;
-        writers = executor.writers().summary();
+        deduplication = executor.deduplication().summary();
         permissions = executor.auth().permissions();
         if (clusterChanged || !cluster.site().equals(executor.sites().record())) {
             clusterChanged = false;
@@ -160,7 +162,7 @@ final class OpenStateDatabase {
                 cluster,
                 permissions,
                 writer.counts(),
-                writer.stamps());
+                writer.regressionIndex());
     }
 
     /**
@@ -208,8 +210,8 @@ final class OpenStateDatabase {
         return compactor;
     }
 
-    DeduplicationSummary writers() {
-        return writers;
+    DeduplicationSummary deduplication() {
+        return deduplication;
     }
 
     ClusterFeatureLevel level() {

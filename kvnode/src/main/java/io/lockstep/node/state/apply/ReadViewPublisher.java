@@ -25,9 +25,9 @@ final class ReadViewPublisher {
     /** @param view a view of the checkpoint's contents, which the caller must close */
     record Checkpoint(ReadView view, int format) {}
 
-    private final StateDependencies setup;
+    private final StateDependencies dependencies;
     /** Written by the apply thread when it installs a snapshot; read by housekeeping, and for sizes and levels by any thread. */
-    private volatile OpenStateDatabase live;
+    private volatile OpenStateDatabase state;
     /**
      * The newest view, or null after closing. Written under the lock by the apply thread and by callers of
      * {@link #refresh} and {@link #close}; read by any thread.
@@ -36,28 +36,28 @@ final class ReadViewPublisher {
     /** Replaced views that readers may still hold, oldest first. Guarded by this object's lock. */
     private final Deque<Superseded> superseded = new ArrayDeque<>();
 
-    ReadViewPublisher(StateDependencies setup, OpenStateDatabase live) {
-        this.setup = setup;
-        this.live = live;
-        this.newest = live.newView();
+    ReadViewPublisher(StateDependencies dependencies, OpenStateDatabase state) {
+        this.dependencies = dependencies;
+        this.state = state;
+        this.newest = state.newView();
     }
 
     /** The state that the views show. */
-    OpenStateDatabase live() {
-        return live;
+    OpenStateDatabase state() {
+        return state;
     }
 
     /** Writes the batch of the live state, up to this position, and publishes a view of it. Returns which keys changed. */
     synchronized List<KeyChange> writeAndPublish(AppliedPosition reached) {
-        List<KeyChange> changes = live.write(reached);
-        replaceNewest(live.newView());
+        List<KeyChange> changes = state.write(reached);
+        replaceNewest(state.newView());
         notifyAll();
         return changes;
     }
 
     /** Switches readers to a state that was installed from a snapshot. */
     synchronized void replaceState(OpenStateDatabase installed) {
-        live = installed;
+        state = installed;
         replaceNewest(installed.newView());
     }
 
@@ -68,7 +68,7 @@ final class ReadViewPublisher {
     synchronized void refresh() {
         SnapshotReadView view = newest;
         if (view != null) {
-            live.ifWhole(() -> replaceNewest(view.withSnapshot(live.database().snapshot())));
+            state.ifWhole(() -> replaceNewest(view.withSnapshot(state.database().snapshot())));
         }
     }
 
@@ -79,7 +79,8 @@ final class ReadViewPublisher {
         if (before != null) {
             before.close();
             if (!before.isEnded()) {
-                superseded.addLast(new Superseded(before, setup.nanoTime().getAsLong()));
+                superseded.addLast(
+                        new Superseded(before, dependencies.nanoTime().getAsLong()));
             }
         }
         while (!superseded.isEmpty() && superseded.peekFirst().view().isEnded()) {
@@ -92,7 +93,7 @@ final class ReadViewPublisher {
      * meanwhile.
      */
     synchronized Checkpoint checkpoint(Path target) {
-        while (!live.ifWhole(() -> live.database().checkpoint(target))) {
+        while (!state.ifWhole(() -> state.database().checkpoint(target))) {
             if (newest == null) {
                 throw new IllegalStateException("the state is closed");
             }
@@ -103,7 +104,7 @@ final class ReadViewPublisher {
                 throw new IllegalStateException("interrupted while a large command is applied", e);
             }
         }
-        return new Checkpoint(acquire(), StateFormatVersion.of(live.level().inUse()));
+        return new Checkpoint(acquire(), StateFormatVersion.of(state.level().inUse()));
     }
 
     /**
@@ -130,8 +131,8 @@ final class ReadViewPublisher {
 
     /** Invalidates views that readers still hold too long after they were replaced. */
     synchronized void cutOffOld() {
-        long now = setup.nanoTime().getAsLong();
-        long maxAgeNanos = setup.limits().maintenance().viewAge().toNanos();
+        long now = dependencies.nanoTime().getAsLong();
+        long maxAgeNanos = dependencies.limits().maintenance().viewAge().toNanos();
         while (!superseded.isEmpty()) {
             Superseded oldest = superseded.peekFirst();
             if (!oldest.view().isEnded() && now - oldest.atNanos() <= maxAgeNanos) {

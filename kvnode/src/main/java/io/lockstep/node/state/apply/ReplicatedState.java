@@ -44,7 +44,7 @@ public final class ReplicatedState implements AutoCloseable {
             .setCountOnly(true)
             .build();
 
-    private final StateDependencies setup;
+    private final StateDependencies dependencies;
     private final StateDatabaseOpener databases;
     private final ReadViewPublisher views;
     private final StateHousekeeping housekeeping;
@@ -57,21 +57,21 @@ public final class ReplicatedState implements AutoCloseable {
     /** Guarded by {@link #changing}. The applier is replaced whenever a snapshot is installed. */
     private Applier applier;
 
-    private ReplicatedState(StateDependencies setup, Executor background) {
-        this.setup = setup;
-        this.databases = new StateDatabaseOpener(setup);
-        OpenStateDatabase live;
+    private ReplicatedState(StateDependencies dependencies, Executor background) {
+        this.dependencies = dependencies;
+        this.databases = new StateDatabaseOpener(dependencies);
+        OpenStateDatabase state;
         try {
-            live = databases.openOrCreate();
-            setup.listener().leases().loaded(live.leases());
+            state = databases.openOrCreate();
+            dependencies.listener().leases().loaded(state.leases());
         } catch (RuntimeException e) {
             databases.close();
             throw e;
         }
-        this.views = new ReadViewPublisher(setup, live);
-        this.housekeeping = new StateHousekeeping(setup, views, background);
-        this.applier = new Applier(setup, live, views, housekeeping);
-        housekeeping.compactTo(live, live.revisions().compact());
+        this.views = new ReadViewPublisher(dependencies, state);
+        this.housekeeping = new StateHousekeeping(dependencies, views, background);
+        this.applier = new Applier(dependencies, state, views, housekeeping);
+        housekeeping.compactTo(state, state.revisions().compact());
     }
 
     /**
@@ -139,7 +139,7 @@ public final class ReplicatedState implements AutoCloseable {
     @ApplyThread
     public void endOfReplay() {
         endOfBatch();
-        setup.listener().onAuthEvents(List.of(new AuthEvent.AllTokensRevoked()));
+        dependencies.listener().onAuthEvents(List.of(new AuthEvent.AllTokensRevoked()));
         handOver();
     }
 
@@ -148,7 +148,7 @@ public final class ReplicatedState implements AutoCloseable {
     public void checkpoint(Path target) {
         synchronized (changing) {
             endOfBatch();
-            views.live().database().checkpoint(target);
+            views.state().database().checkpoint(target);
         }
     }
 
@@ -165,11 +165,11 @@ public final class ReplicatedState implements AutoCloseable {
         synchronized (changing) {
             requireOpen();
             applier.requireHealthy();
-            OpenStateDatabase before = views.live();
+            OpenStateDatabase before = views.state();
             OpenStateDatabase installed = databases.install(checkpoint, before);
             views.replaceState(installed);
             applier.dropResults();
-            applier = new Applier(setup, installed, views, housekeeping);
+            applier = new Applier(dependencies, installed, views, housekeeping);
             reportReplaced(installed);
             housekeeping.compactTo(installed, installed.revisions().compact());
             Database old = before.database();
@@ -180,7 +180,7 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     private void reportReplaced(OpenStateDatabase installed) {
-        ApplyListener listener = setup.listener();
+        ApplyListener listener = dependencies.listener();
         listener.onViewPublished(views.newest());
         listener.leases().loaded(installed.leases());
         listener.onStateReplaced(installed.position().index());
@@ -237,13 +237,13 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /** The summary of the deduplication table, as readers see it. Any thread. */
-    public DeduplicationSummary writers() {
-        return views.live().writers();
+    public DeduplicationSummary deduplication() {
+        return views.state().deduplication();
     }
 
     /** Which commands may go into the log, as readers see it. Any thread. */
     public ClusterFeatureLevel level() {
-        return views.live().level();
+        return views.state().level();
     }
 
     /**
@@ -293,11 +293,11 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** Like {@link #freeze(Path)}, but passes a view of the checkpoint to the caller before the slow verification. */
     public CheckpointInfo freeze(Path target, Consumer<ReadView> atOnce) {
-        if (!views.live().database().hasSpaceToFlush()) {
+        if (!views.state().database().hasSpaceToFlush()) {
             throw new StorageException("the member's disk is full: free some space, or ask another member");
         }
         flush(); // first, so that the apply thread hardly waits for the checkpoint
-        CorruptionMarker damage = views.live().database().damage();
+        CorruptionMarker corruptionMarker = views.state().database().corruptionMarker();
         ReadViewPublisher.Checkpoint frozen = views.checkpoint(target);
         CheckpointInfo contents;
         try (ReadView view = frozen.view()) {
@@ -310,7 +310,7 @@ public final class ReplicatedState implements AutoCloseable {
             SstVerifier.verify(target);
             return contents;
         } catch (SstVerifier.Damaged e) {
-            damage.note(e);
+            corruptionMarker.note(e);
             throw new StorageException("the state is damaged: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new StorageException("the state can't be verified: " + e.getMessage(), e);
@@ -319,7 +319,10 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** Verifies the state's files as {@link #freeze} does, without keeping a copy. One thread at a time. */
     public void verify() {
-        Path copy = setup.config().directory().resolve("db-0"); // never a state's name, but a start removes it like one
+        Path copy = dependencies
+                .config()
+                .directory()
+                .resolve("db-0"); // never a state's name, but a start removes it like one
         try {
             freeze(copy);
         } finally {
@@ -331,7 +334,7 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** Whether this member has found one of the state's files damaged. Any thread. */
     public boolean isDamaged() {
-        return views.live().database().damage().isFound();
+        return views.state().database().corruptionMarker().isFound();
     }
 
     /**
@@ -341,7 +344,7 @@ public final class ReplicatedState implements AutoCloseable {
      * @return false if the disk has too little free space
      */
     public boolean compactFiles() {
-        OpenStateDatabase state = views.live();
+        OpenStateDatabase state = views.state();
         boolean[] hadSpace = {true};
         state.use(() -> hadSpace[0] = state.compactor().rewriteAll(views::refresh));
         return hadSpace[0];
@@ -349,7 +352,7 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** Cancels {@link #compactFiles}, including future calls, so that the state can close quickly. Any thread. */
     public void cancelCompactFiles() {
-        views.live().database().cancelCompaction();
+        views.state().database().cancelCompaction();
     }
 
     /** Schedules a flush if one is due, and invalidates views that are held for too long. Any thread. */
@@ -359,21 +362,21 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** Roughly how much disk the newest versions of a range of keys take. Any thread. */
     public long diskBytes(KeyRange range) {
-        return views.live().database().approximateBytes(ColumnFamily.CURRENT, range.start(), range.end());
+        return views.state().database().approximateBytes(ColumnFamily.CURRENT, range.start(), range.end());
     }
 
     /** The number of RocksDB's table files. Any thread. */
     public int tables() {
-        return views.live().database().tables();
+        return views.state().database().tables();
     }
 
     /** What flushes and merges have written since the start, or since a snapshot was installed. Any thread. */
     public long maintenanceBytes() {
-        return views.live().database().writtenBytes();
+        return views.state().database().writtenBytes();
     }
 
     public StateSizes sizes() {
-        OpenStateDatabase state = views.live();
+        OpenStateDatabase state = views.state();
         // Read the freeable bytes before the file sizes. If a rewrite ended in between, the other order would pair the
         // old total with the new freeable bytes, and raise a false alarm.
         long removed = state.compactor().removedBytes();
@@ -385,7 +388,7 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** See {@link HistorySizeEstimator}. Any thread that may wait for the disk. */
     public long historyBytes() {
-        OpenStateDatabase state = views.live();
+        OpenStateDatabase state = views.state();
         long[] bytes = new long[1];
         state.use(() -> bytes[0] = new HistorySizeEstimator(state.database())
                 .estimate(state.compactor().doneTo(), revision()));
@@ -400,11 +403,11 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** Closes without a flush: the next start finds what a crash would have left. */
     public void abandon() {
-        close(unused -> views.live().database().forgetUnflushed());
+        close(unused -> views.state().database().forgetUnflushed());
     }
 
     private void close(Consumer<StateHousekeeping> last) {
-        views.live().stopWaiting();
+        views.state().stopWaiting();
         synchronized (changing) {
             if (closed) {
                 return;
@@ -412,13 +415,13 @@ public final class ReplicatedState implements AutoCloseable {
             closed = true;
             applier.dropResults();
         }
-        setup.prefetcher().close();
+        dependencies.prefetcher().close();
         housekeeping.close();
         try {
             last.accept(housekeeping);
         } finally {
             views.close();
-            views.live().close();
+            views.state().close();
             databases.close();
         }
     }

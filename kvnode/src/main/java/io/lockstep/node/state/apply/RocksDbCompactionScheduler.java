@@ -57,9 +57,9 @@ final class RocksDbCompactionScheduler {
         synchronized (this) {
             queued = false;
         }
-        OpenStateDatabase state = views.live();
+        OpenStateDatabase state = views.state();
         // A merge that reads a damaged file would stop the node, although the node can still vote.
-        if (!state.database().damage().isFound()) {
+        if (!state.database().corruptionMarker().isFound()) {
             state.use(() -> merge(state));
         }
     }

@@ -86,7 +86,7 @@ final class SiteCommands {
 
     /** @throws KvException.Rejected SITE_CHANGED */
     SiteRecord set(SetSite request) {
-        SiteRecord next = rules().after(request);
+        SiteRecord next = transitions().after(request);
         if (request.hasLead()) {
             changes.lead(request.getLead());
         }
@@ -113,7 +113,7 @@ final class SiteCommands {
         }
     }
 
-    private SiteRoleTransitions rules() {
+    private SiteRoleTransitions transitions() {
         return new SiteRoleTransitions(record, clusterId, changes.revision());
     }
 
@@ -152,7 +152,7 @@ final class SiteCommands {
             case COMPLETE -> {
                 requireNextPiece(piece);
                 changes.complete(piece.getCopiedRevision(), piece.getComplete());
-                yield put(rules().afterCopy());
+                yield put(transitions().afterCopy());
             }
             case UNDO_CHANGES -> record.getCopiedRevision() == 0 ? record : undo(piece.getUndoChanges());
             case PIECE_NOT_SET -> throw SiteRoleTransitions.refused("the piece is empty");

@@ -29,15 +29,15 @@ final class StandbyLeaseMirror {
     private static final long UNKNOWN_TTL_SECONDS = 60;
 
     private final LeaseTable table;
-    private final LeaseListener events;
+    private final LeaseListener listener;
     /** The TTLs that came with the current command, in seconds, by lease id. */
     private final Map<Long, Long> ttls = new TreeMap<>();
     /** The leases that have lost a key in the current command, once for each key. */
     private LongStream.Builder left = LongStream.builder();
 
-    StandbyLeaseMirror(ApplyBatch batch, LeaseListener events) {
+    StandbyLeaseMirror(ApplyBatch batch, LeaseListener listener) {
         this.table = new LeaseTable(batch, LeaseLimits.NONE);
-        this.events = events;
+        this.listener = listener;
     }
 
     /** Starts a command with the TTLs that it carries. The command must not be rejected after this call. */
@@ -75,7 +75,7 @@ final class StandbyLeaseMirror {
 
     private void grant(long id, long ttlSeconds) {
         Lease lease = table.grant(id, Math.min(ttlSeconds, LeaseTable.MAX_TTL_SECONDS));
-        events.begins(lease);
+        listener.begins(lease);
     }
 
     /** Ends the leases that have lost their last key in the command. */
@@ -114,13 +114,13 @@ final class StandbyLeaseMirror {
                     .forEach(table::remove);
         }
         Iterable<Lease> leases = table.reader().all();
-        events.loaded(leases);
+        listener.loaded(leases);
         // Restart each lease, or those that this member already tracks would keep their age.
-        leases.forEach(events::begins);
+        leases.forEach(listener::begins);
     }
 
     private void end(long id) {
         table.remove(id);
-        events.ended(id);
+        listener.ended(id);
     }
 }

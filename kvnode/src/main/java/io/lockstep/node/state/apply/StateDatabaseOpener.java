@@ -12,14 +12,14 @@ import java.util.Optional;
  * All share one block cache.
  */
 final class StateDatabaseOpener implements AutoCloseable {
-    private final StateDependencies setup;
+    private final StateDependencies dependencies;
     private final StateDirectory directory;
     private final StorageMemory memory;
 
-    StateDatabaseOpener(StateDependencies setup) {
-        this.setup = setup;
-        this.directory = setup.directory();
-        StateLimits.Memory limits = setup.limits().memory();
+    StateDatabaseOpener(StateDependencies dependencies) {
+        this.dependencies = dependencies;
+        this.directory = dependencies.directory();
+        StateLimits.Memory limits = dependencies.limits().memory();
         this.memory = new StorageMemory(limits.blockCacheBytes(), limits.memtableBytes());
     }
 
@@ -35,7 +35,7 @@ final class StateDatabaseOpener implements AutoCloseable {
             } else {
                 requireIdentity(database);
             }
-            OpenStateDatabase opened = new OpenStateDatabase(database, setup);
+            OpenStateDatabase opened = new OpenStateDatabase(database, dependencies);
             directory.markCreated(StateFormatVersion.of(opened.level().inUse()));
             return opened;
         } catch (RuntimeException e) {
@@ -49,8 +49,8 @@ final class StateDatabaseOpener implements AutoCloseable {
         StateMetadataRows.putIdentity(
                 first,
                 new StateMetadataRows.Identity(
-                        StateFormatVersion.FIRST, setup.config().clusterId()));
-        for (MemberRecord founder : setup.config().initialMembers()) {
+                        StateFormatVersion.FIRST, dependencies.config().clusterId()));
+        for (MemberRecord founder : dependencies.config().initialMembers()) {
             StateMetadataRows.putMember(first, founder);
         }
         first.write();
@@ -69,7 +69,7 @@ final class StateDatabaseOpener implements AutoCloseable {
 
     private void requireIdentity(Database database) {
         StateMetadataRows.Identity identity = identity(database);
-        long clusterId = setup.config().clusterId();
+        long clusterId = dependencies.config().clusterId();
         if (identity.clusterId() != clusterId) {
             throw new StateOpenException("the state in " + database.directory() + " belongs to cluster "
                     + Long.toHexString(identity.clusterId()) + ", but this member to cluster "
@@ -89,7 +89,7 @@ final class StateDatabaseOpener implements AutoCloseable {
         OpenStateDatabase installed;
         try {
             requireIdentity(database);
-            installed = new OpenStateDatabase(database, setup);
+            installed = new OpenStateDatabase(database, dependencies);
             requireNotOlder(installed, current);
         } catch (RuntimeException e) {
             database.closeThen(() -> StateDirectory.delete(path));

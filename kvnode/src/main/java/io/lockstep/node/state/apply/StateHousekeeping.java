@@ -17,7 +17,7 @@ final class StateHousekeeping implements AutoCloseable {
     private final Executor background;
     private final MemtableFlushPolicy flushPolicy;
     private final HistoryCompactionScheduler history;
-    private final RocksDbCompactionScheduler merges;
+    private final RocksDbCompactionScheduler compactionScheduler;
     /**
      * RocksDB compactions (merges) have their own thread: they take longer the more history is kept, and flushes must
      * not wait for them.
@@ -37,14 +37,15 @@ final class StateHousekeeping implements AutoCloseable {
     /** Set by the thread that closes the state. The background and merge threads then drop their queued tasks. */
     private volatile boolean closed;
 
-    StateHousekeeping(StateDependencies setup, ReadViewPublisher views, Executor background) {
-        this.nanoTime = setup.nanoTime();
+    StateHousekeeping(StateDependencies dependencies, ReadViewPublisher views, Executor background) {
+        this.nanoTime = dependencies.nanoTime();
         this.views = views;
         this.background = untilClosed(background);
-        this.flushPolicy =
-                new MemtableFlushPolicy(setup.limits().flush(), setup.config().memberId());
-        this.merges = new RocksDbCompactionScheduler(views, untilClosed(mergeThread), nanoTime);
-        this.history = new HistoryCompactionScheduler(setup, views, this.background, merges::request);
+        this.flushPolicy = new MemtableFlushPolicy(
+                dependencies.limits().flush(), dependencies.config().memberId());
+        this.compactionScheduler = new RocksDbCompactionScheduler(views, untilClosed(mergeThread), nanoTime);
+        this.history =
+                new HistoryCompactionScheduler(dependencies, views, this.background, compactionScheduler::request);
     }
 
     private Executor untilClosed(Executor executor) {
@@ -69,7 +70,7 @@ final class StateHousekeeping implements AutoCloseable {
     void tick() {
         flushIfDue();
         views.cutOffOld();
-        merges.tick();
+        compactionScheduler.tick();
     }
 
     private void flushIfDue() {
@@ -88,7 +89,7 @@ final class StateHousekeeping implements AutoCloseable {
 
     /** On a full disk the flush stays due. The log has the writes meanwhile. */
     void flushIfSpace() {
-        OpenStateDatabase state = views.live();
+        OpenStateDatabase state = views.state();
         state.use(() -> {
             if (state.database().hasSpaceToFlush()) {
                 flush();
@@ -102,11 +103,11 @@ final class StateHousekeeping implements AutoCloseable {
 
     void flush() {
         long bytes = flushPolicy.flushing();
-        OpenStateDatabase state = views.live();
+        OpenStateDatabase state = views.state();
         state.use(() -> {
             state.database().flush();
             state.database().adaptMerges(bytes);
-            merges.flushed();
+            compactionScheduler.flushed();
         });
     }
 
@@ -122,7 +123,7 @@ final class StateHousekeeping implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        views.live().database().cancelCompaction();
+        views.state().database().cancelCompaction();
         mergeThread.close();
         if (ownThread != null) {
             ownThread.close();

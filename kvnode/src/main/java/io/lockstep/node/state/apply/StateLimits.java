@@ -7,7 +7,7 @@ import java.time.Duration;
 
 /** The limits of a state, by subject. */
 public record StateLimits(
-        Batch batch, Flush flush, Memory memory, Maintenance maintenance, DeduplicationLimits writers) {
+        Batch batch, Flush flush, Memory memory, Maintenance maintenance, DeduplicationLimits deduplication) {
     public StateLimits(Batch batch, Flush flush, Memory memory, Maintenance maintenance) {
         this(batch, flush, memory, maintenance, DeduplicationLimits.DEFAULT);
     }

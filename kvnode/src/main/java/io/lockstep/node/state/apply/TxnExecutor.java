@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
 final class TxnExecutor {
     private final MvccWriter writer;
     private final KeyCommands keys;
-    private final WriteTxnRangeReader reads;
+    private final WriteTxnRangeReader rangeReader;
 
     /** Null if another member answers. */
     private final @Nullable PreviousValues answer;
 
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
-    TxnExecutor(MvccWriter writer, KeyCommands keys, WriteTxnRangeReader reads, @Nullable PreviousValues answer) {
+    TxnExecutor(MvccWriter writer, KeyCommands keys, WriteTxnRangeReader rangeReader, @Nullable PreviousValues answer) {
         this.writer = writer;
         this.keys = keys;
-        this.reads = reads;
+        this.rangeReader = rangeReader;
         this.answer = answer;
     }
 
@@ -81,7 +81,7 @@ final class TxnExecutor {
         ResponseOp.Builder response = ResponseOp.newBuilder();
         switch (op.getRequestCase()) {
             case REQUEST_RANGE -> {
-                RangeResponse.Builder read = reads.read(op.getRequestRange());
+                RangeResponse.Builder read = rangeReader.read(op.getRequestRange());
                 if (read != null) {
                     response.setResponseRange(read);
                 }

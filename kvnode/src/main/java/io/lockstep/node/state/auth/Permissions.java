@@ -20,7 +20,7 @@ public final class Permissions {
             new Permissions(false, AuthRows.FIRST_REVISION, new Tables(new NameMap<>(), new NameMap<>(), 0));
 
     /** A role with its key ranges, which are merged when they are first needed, and shared by all of its users. */
-    private record IndexedRole(Role role, Supplier<EffectivePermissions> grants) {}
+    private record IndexedRole(Role role, Supplier<EffectivePermissions> effective) {}
 
     private record Tables(NameMap<User> users, NameMap<IndexedRole> roles, long heapBytes) {}
 
@@ -28,7 +28,7 @@ public final class Permissions {
     private final long revision;
     private final Tables tables;
     /** Caches each user's combined grants. The first thread that needs an entry computes it. */
-    private final ConcurrentSkipListMap<ByteString, EffectivePermissions> grants =
+    private final ConcurrentSkipListMap<ByteString, EffectivePermissions> effective =
             new ConcurrentSkipListMap<>(UserAndRoleNames.ORDER);
 
     private Permissions(boolean enabled, long revision, Tables tables) {
@@ -135,7 +135,7 @@ public final class Permissions {
      */
     public void requireUser(Principal principal) {
         if (enabled) {
-            grants(principal);
+            effective(principal);
         }
     }
 
@@ -150,7 +150,7 @@ public final class Permissions {
 
     /** Whether the caller has the root role. Only meaningful while auth is enabled. */
     public boolean isRoot(Principal principal) {
-        return grants(principal).root();
+        return effective(principal).root();
     }
 
     /**
@@ -173,7 +173,7 @@ public final class Permissions {
     }
 
     /** Returns the caller's combined grants. Only meaningful while auth is enabled. */
-    EffectivePermissions grants(Principal principal) {
+    EffectivePermissions effective(Principal principal) {
         if (principal.user().isEmpty()) {
             throw new KvException.Rejected(KvError.USER_EMPTY);
         }
@@ -181,17 +181,17 @@ public final class Permissions {
         if (user == null) {
             throw new KvException.Rejected(KvError.PERMISSION_DENIED);
         }
-        return grants.computeIfAbsent(user.getName(), name -> grantsOf(user));
+        return effective.computeIfAbsent(user.getName(), name -> effectiveOf(user));
     }
 
-    private EffectivePermissions grantsOf(User user) {
+    private EffectivePermissions effectiveOf(User user) {
         List<EffectivePermissions> all = new ArrayList<>();
         boolean root = false;
         for (ByteString name : user.getRolesList().asByteStringList()) {
             root |= name.equals(UserAndRoleNames.ROOT);
             IndexedRole role = tables.roles().get(name);
             if (role != null) {
-                all.add(role.grants().get());
+                all.add(role.effective().get());
             }
         }
         return EffectivePermissions.union(root, all);

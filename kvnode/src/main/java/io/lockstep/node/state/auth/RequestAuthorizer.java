@@ -20,13 +20,13 @@ import java.util.TreeSet;
  * check throws {@link KvException.Rejected} with USER_EMPTY, AUTH_OLD_REVISION or PERMISSION_DENIED.
  */
 public final class RequestAuthorizer {
-    private final EffectivePermissions grants;
+    private final EffectivePermissions effective;
     private final LeaseKeyLookup leaseKeys;
     /** The leases already checked. A transaction may have thousands of puts under a lease with thousands of keys. */
     private final Set<Long> judgedLeases = new TreeSet<>();
 
-    private RequestAuthorizer(EffectivePermissions grants, LeaseKeyLookup leaseKeys) {
-        this.grants = grants;
+    private RequestAuthorizer(EffectivePermissions effective, LeaseKeyLookup leaseKeys) {
+        this.effective = effective;
         this.leaseKeys = leaseKeys;
     }
 
@@ -41,16 +41,16 @@ public final class RequestAuthorizer {
         if (!principal.user().isEmpty() && Long.compareUnsigned(principal.authRevision(), permissions.revision()) < 0) {
             throw new KvException.Rejected(KvError.AUTH_OLD_REVISION);
         }
-        return new RequestAuthorizer(permissions.grants(principal), leaseKeys);
+        return new RequestAuthorizer(permissions.effective(principal), leaseKeys);
     }
 
     /** Requires read access to the keys of a range or watch, given as in a RangeRequest. */
     public void requireRead(ByteString key, ByteString rangeEnd) {
-        require(grants.root() || grants.read().cover(key, rangeEnd));
+        require(effective.root() || effective.read().cover(key, rangeEnd));
     }
 
     public void requireWrite(ByteString key, ByteString rangeEnd) {
-        require(grants.root() || grants.write().cover(key, rangeEnd));
+        require(effective.root() || effective.write().cover(key, rangeEnd));
     }
 
     public void range(RangeRequest range) {
@@ -82,14 +82,14 @@ public final class RequestAuthorizer {
 
     /** Requires write access to every key of the lease, because revoking it deletes them. */
     public void requireLease(long lease) {
-        if (lease != 0 && !grants.root() && judgedLeases.add(lease)) {
-            require(grants.write().coverAll(lease, leaseKeys));
+        if (lease != 0 && !effective.root() && judgedLeases.add(lease)) {
+            require(effective.write().coverAll(lease, leaseKeys));
         }
     }
 
     /** Requires read access to every key of the lease. */
     public void requireLeaseKeysReadable(long lease) {
-        require(grants.root() || grants.read().coverAll(lease, leaseKeys));
+        require(effective.root() || effective.read().coverAll(lease, leaseKeys));
     }
 
     public void txn(TxnRequest txn) {

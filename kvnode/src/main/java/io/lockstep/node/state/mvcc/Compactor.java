@@ -144,27 +144,25 @@ public final class Compactor {
         try (PiecewiseScan scan = new PiecewiseScan(doneTo, target, mutations)) {
             for (Cursor changes = scan.rows; changes.valid(); changes = scan.next()) {
                 int rowBytes = changes.copyValue(head);
-                HistoryRow change = HistoryRow.decode(changes.key(), head);
-                if (change.revision() > last) {
+                HistoryRow row = HistoryRow.decode(changes.key(), head);
+                if (row.revision() > last) {
                     if ((seen >= changesPerStep || bytes >= BYTES_A_STEP) && last > doneTo) {
                         return last;
                     }
-                    last = change.revision();
+                    last = row.revision();
                 }
                 seen++;
                 bytes += rowBytes;
                 // Count the replaced version twice: a copy may still be in the file where it was first written.
-                stepBytes += change.revision() > doneTo
-                        ? (long) change.userKey().length + rowBytes + change.replacedBytes()
-                        : 0;
+                stepBytes += row.revision() > doneTo ? (long) row.userKey().length + rowBytes + row.replacedBytes() : 0;
                 byte[] replaced = rowBytes > HistoryRow.headBytesIn(head) + LargeValues.HEAD_BYTES
                         ? HistoryRow.replacedIn(head)
                         : null;
                 if (replaced != null && LargeValues.isStub(replaced)) {
                     valueCollector.delete(replaced, mutations);
                 }
-                if (change.landmark()) {
-                    mutations.delete(ColumnFamily.LANDMARKS, HistoryIndexKey.of(change.userKey(), change.revision()));
+                if (row.landmark()) {
+                    mutations.delete(ColumnFamily.LANDMARKS, HistoryIndexKey.of(row.userKey(), row.revision()));
                 }
             }
             return target;

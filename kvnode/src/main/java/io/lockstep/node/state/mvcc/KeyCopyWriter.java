@@ -30,12 +30,12 @@ public final class KeyCopyWriter {
 
     /** Records an event of the copied revision. Events must be passed in the order in which they happened. */
     public void changed(Event event, MutationBatch rows) {
-        HistoryRow change = change(event, revision, changes++);
-        rows.put(ColumnFamily.HISTORY, change.rowKey(), change.rowValue(null));
+        HistoryRow row = row(event, revision, changes++);
+        rows.put(ColumnFamily.HISTORY, row.rowKey(), row.rowValue(null));
     }
 
     /** Converts an event of the copied revision to a change. The version that it replaced counts as compacted. */
-    static HistoryRow change(Event event, long revision, int sub) {
+    static HistoryRow row(Event event, long revision, int sub) {
         KeyValue kv = event.getKv();
         boolean deleted = event.getType() == Event.EventType.DELETE;
         boolean created = !deleted && kv.getCreateRevision() == revision;

@@ -40,7 +40,7 @@ public final class KeyHistoryImporter {
         if (kv.getModRevision() > compactRevision) {
             record(event, place, batch.get(ColumnFamily.CURRENT, key));
         } else if (kv.getModRevision() == compactRevision) {
-            HistoryRow change = KeyCopyWriter.change(event, compactRevision, place);
+            HistoryRow change = KeyCopyWriter.row(event, compactRevision, place);
             batch.put(ColumnFamily.HISTORY, change.rowKey(), change.rowValue(null));
         }
         if (event.getType() == Event.EventType.DELETE) {

@@ -95,7 +95,7 @@ public final class LargeDeletion {
     /** Returns a consumer that deletes existing keys, which must come in ascending order. */
     static Consumer<byte[]> ofKeys(ApplyBatch batch, long revision, ChangeStamp stamp) {
         History history = new History(batch, revision, stamp);
-        SstIngestWriter tombstones = batch.newSortedRows(ColumnFamily.CURRENT);
+        SstIngestWriter tombstones = batch.newIngestWriter(ColumnFamily.CURRENT);
         return key -> {
             history.add(key, Objects.requireNonNull(batch.get(ColumnFamily.CURRENT, key)));
             if (!batch.deleteIfChanged(ColumnFamily.CURRENT, key)) {
@@ -115,14 +115,14 @@ public final class LargeDeletion {
         History(ApplyBatch batch, long revision, ChangeStamp stamp) {
             this.stamp = stamp;
             this.revision = revision;
-            this.changes = batch.newSortedRows(ColumnFamily.HISTORY);
-            this.landmarks = batch.newSortedRows(ColumnFamily.LANDMARKS);
+            this.changes = batch.newIngestWriter(ColumnFamily.HISTORY);
+            this.landmarks = batch.newIngestWriter(ColumnFamily.LANDMARKS);
         }
 
         void add(byte[] key, byte[] replaced) {
             int size = LargeValues.isStub(replaced) ? LargeValues.sizeIn(replaced) : replaced.length;
-            HistoryRow change = HistoryRow.of(revision, key, sub++, 0, size, 0);
-            changes.add(change.rowKey(), change.rowValue(stamp, replaced));
+            HistoryRow row = HistoryRow.of(revision, key, sub++, 0, size, 0);
+            changes.add(row.rowKey(), row.rowValue(stamp, replaced));
             landmarks.add(HistoryIndexKey.of(key, revision), HistoryIndexKey.NOTHING);
         }
     }

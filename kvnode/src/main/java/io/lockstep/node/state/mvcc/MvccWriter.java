@@ -33,7 +33,7 @@ public final class MvccWriter {
 
     private boolean commandDeletedRange;
     private ChangeStamp stamp = ChangeStamp.UNKNOWN;
-    private final ClockRegressionIndex stamps;
+    private final ClockRegressionIndex regressionIndex;
 
     /** The size from which values are stored as {@link LargeValues}. */
     private int largeFromBytes = Integer.MAX_VALUE;
@@ -44,7 +44,7 @@ public final class MvccWriter {
         this.changes = new BatchChanges(batch);
         this.maxCommandChangeBytes = maxCommandChangeBytes;
         this.counts = RangeCountIndex.read(batch);
-        this.stamps = new ClockRegressionIndex(batch.written(), revisions.current());
+        this.regressionIndex = new ClockRegressionIndex(batch.written(), revisions.current());
         batch.commitCommand();
     }
 
@@ -62,8 +62,8 @@ public final class MvccWriter {
         stamp = next;
     }
 
-    public ClockRegressionIndex stamps() {
-        return stamps;
+    public ClockRegressionIndex regressionIndex() {
+        return regressionIndex;
     }
 
     /** Returns the store's revisions as of the last {@link #commitCommand}. */
@@ -304,20 +304,20 @@ public final class MvccWriter {
      * @param kv the new version, or the default instance for a deletion
      */
     private void recordChange(byte[] userKey, KeyValue kv, int newBytes, @Nullable StoredKeyValue old) {
-        HistoryRow change = HistoryRow.of(
+        HistoryRow row = HistoryRow.of(
                 nextRevision(),
                 userKey,
                 changes.commandSize(),
                 newBytes,
                 old == null ? 0 : old.sizeBytes(),
                 kv.getVersion());
-        batch.put(ColumnFamily.HISTORY, change.rowKey(), change.rowValue(stamp, old == null ? null : old.row()));
+        batch.put(ColumnFamily.HISTORY, row.rowKey(), row.rowValue(stamp, old == null ? null : old.row()));
         batch.count(-stamp.storedBytes()); // no outcome may depend on a stamp
         if (old != null) {
             batch.count(old.sizeBytes() - old.row().length); // the watchers get the whole version
         }
-        if (change.landmark()) {
-            batch.put(ColumnFamily.LANDMARKS, HistoryIndexKey.of(userKey, change.revision()), HistoryIndexKey.NOTHING);
+        if (row.landmark()) {
+            batch.put(ColumnFamily.LANDMARKS, HistoryIndexKey.of(userKey, row.revision()), HistoryIndexKey.NOTHING);
         }
     }
 
@@ -356,7 +356,7 @@ public final class MvccWriter {
     /** Commits the changes of the current command to the batch, so that the next command sees them. */
     public void commitCommand() {
         if (hasChanged()) {
-            stamps.note(nextRevision(), stamp.millis());
+            regressionIndex.note(nextRevision(), stamp.millis());
         }
         revisions = revisionsWithin();
         commandDeletedRange = false;

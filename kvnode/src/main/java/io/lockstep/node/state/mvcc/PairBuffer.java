@@ -32,12 +32,12 @@ public final class PairBuffer {
 
     /** Whether the request asks for a range of whole pairs in their stored order. */
     public static boolean supports(RangeRequest request) {
-        RangeSortAndLimit order = RangeSortAndLimit.of(request);
+        RangeSortAndLimit sortAndLimit = RangeSortAndLimit.of(request);
         KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
         return !range.isEmpty()
                 && !range.single()
-                && !order.sorted()
-                && order.filter().passesAll()
+                && !sortAndLimit.sorted()
+                && sortAndLimit.filter().passesAll()
                 && !request.getKeysOnly()
                 && !request.getCountOnly();
     }

@@ -101,9 +101,9 @@ public final class RangeExecutor {
         if (request.getCountOnly()) {
             return new RangeResult(revisions.current(), List.of(), count(range, revision), false);
         }
-        RangeResultCollector.InMemory selection = RangeSortAndLimit.of(request).inMemory();
-        long count = select(request, range, revision, selection, maxBytes, budget);
-        return count < 0 ? null : answer(request, selection.selected(), count);
+        RangeResultCollector.InMemory collector = RangeSortAndLimit.of(request).inMemory();
+        long count = select(request, range, revision, collector, maxBytes, budget);
+        return count < 0 ? null : answer(request, collector.selected(), count);
     }
 
     /**
@@ -187,17 +187,17 @@ public final class RangeExecutor {
      */
     SpilledResponse write(RangeRequest request, ResponseHeader header, ResponseSpillFile file) {
         KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
-        SpillingResultCollector selection = RangeSortAndLimit.of(request).writtenTo(file);
+        SpillingResultCollector collector = RangeSortAndLimit.of(request).writtenTo(file);
         try (ResponseMemoryBudget budget = ResponseMemoryBudget.ofMemory()) {
-            if (range.isEmpty() || range.single() || request.getCountOnly() || selection == null) {
+            if (range.isEmpty() || range.single() || request.getCountOnly() || collector == null) {
                 long from = file.position();
                 RangeResult held = execute(request, budget);
                 held.encodedKvs().forEach(file::addRow);
                 return message(header, file, new Section(from, file.position()), held.count(), held.more());
             }
             long revision = revisions.resolve(request.getRevision());
-            long count = select(request, range, revision, selection, Long.MAX_VALUE, budget);
-            return message(header, file, selection.written(), count, selection.more());
+            long count = select(request, range, revision, collector, Long.MAX_VALUE, budget);
+            return message(header, file, collector.written(), count, collector.more());
         }
     }
 
@@ -228,9 +228,9 @@ public final class RangeExecutor {
         long seen = 0;
         try (Cursor changes = reader.cursor(ColumnFamily.HISTORY, HistoryRow.firstKeyOf(revision + 1), null)) {
             for (; changes.valid(); changes.next()) {
-                HistoryRow change = HistoryRow.decode(changes.key(), changes.valueHead(HistoryRow.HEAD_BYTES));
-                if (change.added() != 0 && range.contains(change.userKey())) {
-                    added += change.added();
+                HistoryRow row = HistoryRow.decode(changes.key(), changes.valueHead(HistoryRow.HEAD_BYTES));
+                if (row.added() != 0 && range.contains(row.userKey())) {
+                    added += row.added();
                 }
                 if (++seen % KEYS_PER_CHECK == 0) {
                     stillAllowed.run();

@@ -54,18 +54,18 @@ public final class ReadOnlyTxn {
                         .build());
         int nestedPlan = 0;
         for (RequestOp op : plan.ops()) {
-            SpilledResponse answer = new SpilledResponse(file);
+            SpilledResponse opResponse = new SpilledResponse(file);
             if (op.hasRequestTxn()) {
                 TxnPlan nested = plan.nested().get(nestedPlan++);
-                answer.add(
+                opResponse.add(
                         ResponseOp.RESPONSE_TXN_FIELD_NUMBER,
                         write(nested, ResponseHeader.getDefaultInstance(), ranges, file));
             } else {
-                answer.add(
+                opResponse.add(
                         ResponseOp.RESPONSE_RANGE_FIELD_NUMBER,
                         ranges.write(op.getRequestRange(), ranges.header(), file));
             }
-            response.add(TxnResponse.RESPONSES_FIELD_NUMBER, answer);
+            response.add(TxnResponse.RESPONSES_FIELD_NUMBER, opResponse);
         }
         return response;
     }

@@ -71,21 +71,21 @@ final class RevisionAtTimeSearch {
                 .orElse(0);
     }
 
-    private static RevisionAtResponse.Builder response(TimeLookupResult placement) {
+    private static RevisionAtResponse.Builder response(TimeLookupResult lookup) {
         RevisionAtResponse.Builder response = RevisionAtResponse.newBuilder();
-        if (placement.passedOver() != null) {
-            response.setPassedOverMillis(placement.passedOver().millis());
+        if (lookup.passedOver() != null) {
+            response.setPassedOverMillis(lookup.passedOver().millis());
         }
-        if (placement.verdict() == Verdict.AMBIGUOUS) {
-            placement.candidates().forEach(each -> response.addCandidates(candidate(each)));
+        if (lookup.verdict() == Verdict.AMBIGUOUS) {
+            lookup.candidates().forEach(each -> response.addCandidates(candidate(each)));
             return response;
         }
-        Candidate found = candidate(placement.first());
+        Candidate found = candidate(lookup.first());
         // A revision without a stamp may have come later.
         boolean isKnown = found.getMillis() != 0 || found.getRevision() == EMPTY_STORE;
         return response.setRevision(isKnown ? found.getRevision() : 0)
                 .setNextMillis(found.getNextMillis())
-                .setEarliest(placement.verdict() == Verdict.EARLIEST);
+                .setEarliest(lookup.verdict() == Verdict.EARLIEST);
     }
 
     private static Candidate candidate(TimeLookupResult.Candidate point) {

@@ -41,7 +41,7 @@ public final class SnapshotReadView implements ReadView {
     private final ClusterMetadata cluster;
     private final Permissions permissions;
     private final RangeCountIndex counts;
-    private final ClockRegressionIndex stamps;
+    private final ClockRegressionIndex regressionIndex;
     private final RangeExecutor ranges;
     private final RangeExecutor shortRanges;
     /** The number of holders: the publisher, and readers on any thread. Once it is 0, it stays 0. */
@@ -59,14 +59,14 @@ public final class SnapshotReadView implements ReadView {
             ClusterMetadata cluster,
             Permissions permissions,
             RangeCountIndex counts,
-            ClockRegressionIndex stamps) {
+            ClockRegressionIndex regressionIndex) {
         this.snapshot = snapshot;
         this.revisions = revisions;
         this.position = position;
         this.cluster = cluster;
         this.permissions = permissions;
         this.counts = counts;
-        this.stamps = stamps;
+        this.regressionIndex = regressionIndex;
         this.ranges =
                 new RangeExecutor(snapshot, revisions, range -> counts.count(range, snapshot), this::requireNotCutOff);
         RowReader hurried = snapshot.withDeadline();
@@ -76,7 +76,7 @@ public final class SnapshotReadView implements ReadView {
 
     /** Returns this view on a newer snapshot, which must contain the same state. The caller holds the new view. */
     public SnapshotReadView withSnapshot(Snapshot younger) {
-        return new SnapshotReadView(younger, revisions, position, cluster, permissions, counts, stamps);
+        return new SnapshotReadView(younger, revisions, position, cluster, permissions, counts, regressionIndex);
     }
 
     @Override
@@ -230,9 +230,9 @@ public final class SnapshotReadView implements ReadView {
 
     private SpilledResponse written(ResponseSpillFile file, Supplier<SpilledResponse> write) {
         return use(() -> {
-            SpilledResponse answer = write.get();
+            SpilledResponse response = write.get();
             file.flush();
-            return answer;
+            return response;
         });
     }
 
@@ -269,12 +269,12 @@ public final class SnapshotReadView implements ReadView {
     public RevisionAtResponse.Builder revisionAt(RevisionAtRequest request, Runnable mayContinue) {
         return use(() -> new RevisionAtTimeSearch(
                         snapshot, revisions, cluster.site().getTimelinesList())
-                .find(request, stamps.regressions(snapshot.uncached(), revisions, mayContinue)));
+                .find(request, regressionIndex.regressions(snapshot.uncached(), revisions, mayContinue)));
     }
 
     @Override
     public long newestStampMillis() {
-        return stamps.newestMillis();
+        return regressionIndex.newestMillis();
     }
 
     @Override

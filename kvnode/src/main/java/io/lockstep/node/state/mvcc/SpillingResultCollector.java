@@ -58,46 +58,46 @@ sealed interface SpillingResultCollector extends RangeResultCollector {
 
     /** Sorts by a number such as the version. It writes the rows in key order first, and then again in sorted order. */
     final class ByNumber implements SpillingResultCollector {
-        private final RangeSortAndLimit order;
+        private final RangeSortAndLimit sortAndLimit;
         private final ResponseSpillFile file;
-        private final RowOffsetSorter places;
+        private final RowOffsetSorter sorter;
         private long seen;
 
-        ByNumber(RangeSortAndLimit order, ResponseSpillFile file) {
-            this.order = order;
+        ByNumber(RangeSortAndLimit sortAndLimit, ResponseSpillFile file) {
+            this.sortAndLimit = sortAndLimit;
             this.file = file;
-            this.places = new RowOffsetSorter(order.limit());
+            this.sorter = new RowOffsetSorter(sortAndLimit.limit());
         }
 
         @Override
         public boolean wantsMore() {
-            return order.readsAll() || seen <= order.limit();
+            return sortAndLimit.readsAll() || seen <= sortAndLimit.limit();
         }
 
         @Override
         public long offer(byte[] encoded) {
             StoredKeyValue kv = StoredKeyValue.of(encoded);
-            if (!order.filter().passes(kv)) {
+            if (!sortAndLimit.filter().passes(kv)) {
                 return 0;
             }
             seen++;
-            long number = order.descending() ? -number(kv) : number(kv);
-            if (!places.wants(number)) {
+            long number = sortAndLimit.descending() ? -number(kv) : number(kv);
+            if (!sorter.wants(number)) {
                 return 0;
             }
             long from = file.position();
             file.addRow(encoded);
-            return places.add(number, from, file.position());
+            return sorter.add(number, from, file.position());
         }
 
         private long number(StoredKeyValue kv) {
-            return switch (order.target()) {
+            return switch (sortAndLimit.target()) {
                 case KEY -> seen;
                 case VERSION -> kv.version();
                 case CREATE -> kv.createRevision();
                 case MOD -> kv.modRevision();
                 case VALUE, UNRECOGNIZED ->
-                    throw new IllegalArgumentException("this sort field is not a number: " + order);
+                    throw new IllegalArgumentException("this sort field is not a number: " + sortAndLimit);
             };
         }
 
@@ -105,7 +105,7 @@ sealed interface SpillingResultCollector extends RangeResultCollector {
         public Section written() {
             file.flush();
             long from = file.position();
-            places.forEach(row -> {
+            sorter.forEach(row -> {
                 file.addAgain(row);
                 SpilledResponse.requirePossible(file.position() - from);
             });
@@ -114,7 +114,7 @@ sealed interface SpillingResultCollector extends RangeResultCollector {
 
         @Override
         public boolean more() {
-            return seen > order.limit();
+            return seen > sortAndLimit.limit();
         }
     }
 }

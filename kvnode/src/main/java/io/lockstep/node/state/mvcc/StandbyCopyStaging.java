@@ -132,7 +132,7 @@ final class StandbyCopyStaging {
         }
         int sub = 0;
         for (Event event : events) {
-            HistoryRow change = KeyCopyWriter.change(event, copiedRevision, sub++);
+            HistoryRow change = KeyCopyWriter.row(event, copiedRevision, sub++);
             batch.put(ColumnFamily.HISTORY, change.rowKey(), change.rowValue(null));
         }
     }

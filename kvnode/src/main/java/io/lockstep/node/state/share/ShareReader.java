@@ -64,8 +64,8 @@ public final class ShareReader {
     }
 
     public ConflictsResponse conflicts(ConflictsRequest request) {
-        ConflictLister lists = new ConflictLister(reader, shares);
-        return request.getOnlyDeletion() ? lists.deletion(request.getKey()) : lists.byKey(request);
+        ConflictLister conflictLister = new ConflictLister(reader, shares);
+        return request.getOnlyDeletion() ? conflictLister.deletion(request.getKey()) : conflictLister.byKey(request);
     }
 
     public NextConflictsResponse nextConflicts(NextConflictsRequest request) {

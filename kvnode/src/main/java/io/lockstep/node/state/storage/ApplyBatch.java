@@ -41,7 +41,7 @@ public final class ApplyBatch implements RowReader {
     private final long pieceBytes;
     private final SpillGuard guard;
     private final RowChanges changes = new RowChanges();
-    private final MetaRowCache frequent = new MetaRowCache();
+    private final MetaRowCache metaRows = new MetaRowCache();
     private final Deque<Undo> undo = new ArrayDeque<>();
     private final List<SstIngestWriter> sortedRows = new ArrayList<>();
     private @Nullable SpilledBatch spilled;
@@ -92,7 +92,7 @@ public final class ApplyBatch implements RowReader {
     @Override
     public byte @Nullable [] getFrequent(byte[] key) {
         byte[] changed = changes.of(ColumnFamily.META).get(key);
-        byte[] value = changed != null ? changed : frequent.get(key, database);
+        byte[] value = changed != null ? changed : metaRows.get(key, database);
         return value == DELETED ? null : value;
     }
 
@@ -150,10 +150,10 @@ public final class ApplyBatch implements RowReader {
      * Returns a writer for more rows than fit into memory. The rows become visible when the batch is written, in
      * the order of these calls. That also closes the writer.
      */
-    public SstIngestWriter newSortedRows(ColumnFamily family) {
-        SstIngestWriter rows = new SstIngestWriter(database, family);
-        sortedRows.add(rows);
-        return rows;
+    public SstIngestWriter newIngestWriter(ColumnFamily family) {
+        SstIngestWriter writer = new SstIngestWriter(database, family);
+        sortedRows.add(writer);
+        return writer;
     }
 
     /** Deletes the stored rows of {@code [from, to)}. They stay visible until the batch is written. */
@@ -216,7 +216,7 @@ public final class ApplyBatch implements RowReader {
 
     private void spill() {
         if (spilled == null && guard.begin()) {
-            spilled = new SpilledBatch(database, frequent);
+            spilled = new SpilledBatch(database, metaRows);
         }
         if (spilled != null) {
             guard.beforePiece(heldBytes);
@@ -240,8 +240,8 @@ public final class ApplyBatch implements RowReader {
     /** Returns the size of all changes in this batch. */
     public long sizeBytes() {
         long bytes = sizeBytes;
-        for (SstIngestWriter rows : sortedRows) { // not a stream, because this runs after every command
-            bytes += rows.sizeBytes();
+        for (SstIngestWriter writer : sortedRows) { // not a stream, because this runs after every command
+            bytes += writer.sizeBytes();
         }
         return bytes;
     }
@@ -279,7 +279,7 @@ public final class ApplyBatch implements RowReader {
         if (!sortedRows.isEmpty()) {
             ingest();
         }
-        changes.write(database, frequent, heldBytes);
+        changes.write(database, metaRows, heldBytes);
         if (spilled != null) {
             guard.end();
         }
@@ -287,13 +287,13 @@ public final class ApplyBatch implements RowReader {
     }
 
     private void ingest() {
-        boolean ingestsCurrent = sortedRows.stream().anyMatch(rows -> rows.family() == ColumnFamily.CURRENT);
+        boolean ingestsCurrent = sortedRows.stream().anyMatch(writer -> writer.family() == ColumnFamily.CURRENT);
         if (ingestsCurrent) {
             database.flush(); // the ingested rows are durable at once, so the rows that they hide must be too
         }
         sortedRows.forEach(SstIngestWriter::ingest);
         if (ingestsCurrent) {
-            try (RowCache.Write write = database.recent().newWrite()) {
+            try (RowCache.Write write = database.rowCache().newWrite()) {
                 write.forgetAll();
             }
         }

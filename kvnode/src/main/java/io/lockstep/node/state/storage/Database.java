@@ -49,7 +49,7 @@ public final class Database implements RowReader, AutoCloseable {
     private final Path directory;
     private final DatabaseOptions options;
     private final RocksDB rocks;
-    private final CorruptionMarker damage;
+    private final CorruptionMarker corruptionMarker;
     /** The handles by ordinal. The apply thread may add the one for {@link ColumnFamily#VALUES}; any thread reads. */
     private final List<ColumnFamilyHandle> handles;
 
@@ -58,19 +58,19 @@ public final class Database implements RowReader, AutoCloseable {
 
     private final ReadOptions readOptions = new ReadOptions();
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
-    private final ManualCompactionRunner merges;
+    private final ManualCompactionRunner compactionRunner;
     /**
      * One reference for the opener until {@link #close}, and one for each snapshot and maintenance call, on any thread.
      */
     private final AtomicInteger references = new AtomicInteger(1);
 
     /** Caches rows of {@link ColumnFamily#CURRENT}. Only the apply thread changes that family, and it updates the cache. */
-    private final RowCache recent;
+    private final RowCache rowCache;
 
     private final DiskReadDetector diskReads = new DiskReadDetector();
 
     /** The ranges of {@link ColumnFamily#CURRENT} that contain only tombstones. */
-    private final TombstoneRanges deleted;
+    private final TombstoneRanges tombstoneRanges;
 
     /** The size of the largest recent flush; it decays with each smaller one. The flushing threads share the lock. */
     private long recentFlushBytes;
@@ -85,15 +85,18 @@ public final class Database implements RowReader, AutoCloseable {
     private volatile Runnable afterClose = () -> {};
 
     private Database(
-            CorruptionMarker damage, DatabaseOptions options, RocksDB rocks, List<ColumnFamilyHandle> handles) {
-        this.directory = damage.directory();
-        this.damage = damage;
+            CorruptionMarker corruptionMarker,
+            DatabaseOptions options,
+            RocksDB rocks,
+            List<ColumnFamilyHandle> handles) {
+        this.directory = corruptionMarker.directory();
+        this.corruptionMarker = corruptionMarker;
         this.options = options;
         this.rocks = rocks;
         this.handles = new CopyOnWriteArrayList<>(handles);
-        this.merges = new ManualCompactionRunner(directory.toFile()::getUsableSpace);
-        this.recent = new RowCache(options.recentBytes());
-        this.deleted = new TombstoneRanges(rocks, handle(ColumnFamily.CURRENT));
+        this.compactionRunner = new ManualCompactionRunner(directory.toFile()::getUsableSpace);
+        this.rowCache = new RowCache(options.recentBytes());
+        this.tombstoneRanges = new TombstoneRanges(rocks, handle(ColumnFamily.CURRENT));
     }
 
     public static void loadLibrary() {
@@ -135,13 +138,13 @@ public final class Database implements RowReader, AutoCloseable {
     }
 
     private static Database open(Path directory, StorageMemory memory, OpenCall call) {
-        CorruptionMarker damage = new CorruptionMarker(directory);
+        CorruptionMarker corruptionMarker = new CorruptionMarker(directory);
         DatabaseOptions options = new DatabaseOptions(memory);
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             RocksDB rocks =
                     call.open(options.dbOptions(), directory.toString(), options.familiesIn(directory), handles);
-            return new Database(damage, options, rocks, handles);
+            return new Database(corruptionMarker, options, rocks, handles);
         } catch (RocksDBException e) {
             options.close();
             throw new StorageException("cannot open the state database in " + directory + ": " + e.getMessage(), e);
@@ -152,8 +155,8 @@ public final class Database implements RowReader, AutoCloseable {
         return directory;
     }
 
-    public CorruptionMarker damage() {
-        return damage;
+    public CorruptionMarker corruptionMarker() {
+        return corruptionMarker;
     }
 
     /** Returns whether the family exists. Only {@link ColumnFamily#VALUES} may not. */
@@ -185,14 +188,14 @@ public final class Database implements RowReader, AutoCloseable {
      */
     byte @Nullable [] get(ColumnFamily family, byte[] key, ReadOptions snapshot, long asOfWrite) {
         return family == ColumnFamily.CURRENT
-                ? recent.get(key, asOfWrite, wanted -> read(family, wanted, snapshot))
+                ? rowCache.get(key, asOfWrite, wanted -> read(family, wanted, snapshot))
                 : read(family, key, snapshot);
     }
 
     /** Reads a row of {@link ColumnFamily#CURRENT} through the row cache. No write may run meanwhile. */
     byte @Nullable [] current(byte[] key) {
         diskReads.looked();
-        return recent.get(key, recent.writes(), wanted -> {
+        return rowCache.get(key, rowCache.writes(), wanted -> {
             long beginNanos = System.nanoTime();
             byte[] row = get(ColumnFamily.CURRENT, wanted);
             diskReads.read(System.nanoTime() - beginNanos);
@@ -206,13 +209,13 @@ public final class Database implements RowReader, AutoCloseable {
     }
 
     /** Returns the row cache, which the apply thread must update after each write. */
-    RowCache recent() {
-        return recent;
+    RowCache rowCache() {
+        return rowCache;
     }
 
     /** Returns the index of key ranges that hold only tombstones. The apply thread must update it with each write. */
-    TombstoneRanges deleted() {
-        return deleted;
+    TombstoneRanges tombstoneRanges() {
+        return tombstoneRanges;
     }
 
     private byte @Nullable [] read(ColumnFamily family, byte[] key, ReadOptions how) {
@@ -223,13 +226,13 @@ public final class Database implements RowReader, AutoCloseable {
             }
             return value;
         } catch (RocksDBException e) {
-            throw damage.failure("cannot read the state database", e);
+            throw corruptionMarker.failure("cannot read the state database", e);
         }
     }
 
     @Override
     public Cursor cursor(ColumnFamily family, byte[] from, byte @Nullable [] to) {
-        return cursor(family, from, to, ReadOptions::new, recent.writes());
+        return cursor(family, from, to, ReadOptions::new, rowCache.writes());
     }
 
     /**
@@ -240,14 +243,14 @@ public final class Database implements RowReader, AutoCloseable {
      */
     Cursor cursor(ColumnFamily family, byte[] from, byte @Nullable [] to, Supplier<ReadOptions> how, long asOfWrite) {
         TombstoneSkippingCursor.Opener opener = (begin, end) -> straight(family, begin, end, how.get());
-        return family == ColumnFamily.CURRENT && deleted.next(from, asOfWrite) != null
-                ? new TombstoneSkippingCursor(deleted, asOfWrite, from, to, opener)
+        return family == ColumnFamily.CURRENT && tombstoneRanges.next(from, asOfWrite) != null
+                ? new TombstoneSkippingCursor(tombstoneRanges, asOfWrite, from, to, opener)
                 : opener.open(from, to);
     }
 
     /** Opens a cursor for a long scan. It does not fill the block cache, so the blocks of other readers stay cached. */
     public Cursor longScan(ColumnFamily family, byte[] from, byte @Nullable [] to) {
-        return cursor(family, from, to, () -> new ReadOptions().setFillCache(false), recent.writes());
+        return cursor(family, from, to, () -> new ReadOptions().setFillCache(false), rowCache.writes());
     }
 
     private Cursor straight(ColumnFamily family, byte[] from, byte @Nullable [] to, ReadOptions how) {
@@ -255,7 +258,7 @@ public final class Database implements RowReader, AutoCloseable {
         if (upperBound != null) {
             how.setIterateUpperBound(upperBound);
         }
-        return new RocksCursor(rocks.newIterator(handle(family), how), how, upperBound, damage).startAt(from);
+        return new RocksCursor(rocks.newIterator(handle(family), how), how, upperBound, corruptionMarker).startAt(from);
     }
 
     public MutationBatch newMutations() {
@@ -267,7 +270,7 @@ public final class Database implements RowReader, AutoCloseable {
         try {
             rocks.write(writeOptions, mutations.batch());
         } catch (RocksDBException e) {
-            throw damage.failure("cannot write to the state database", e);
+            throw corruptionMarker.failure("cannot write to the state database", e);
         }
     }
 
@@ -286,7 +289,7 @@ public final class Database implements RowReader, AutoCloseable {
         if (!tryAcquire()) {
             throw new IllegalStateException("the database is closed");
         }
-        return new Snapshot(this, rocks.getSnapshot(), recent.writes());
+        return new Snapshot(this, rocks.getSnapshot(), rowCache.writes());
     }
 
     void release(org.rocksdb.Snapshot snapshot) {
@@ -369,7 +372,7 @@ public final class Database implements RowReader, AutoCloseable {
         boolean[] hadSpace = {true};
         withReference(() -> {
             for (ColumnFamilyHandle family : families) {
-                hadSpace[0] &= merges.run(ofLastLevel, how -> rocks.compactRange(family, null, null, how));
+                hadSpace[0] &= compactionRunner.run(ofLastLevel, how -> rocks.compactRange(family, null, null, how));
             }
         });
         return hadSpace[0];
@@ -380,25 +383,25 @@ public final class Database implements RowReader, AutoCloseable {
      * {@link #cancelCompaction} it returns as soon as the running compaction ends.
      */
     public void joinSmallTables() {
-        forEachFamily(tables -> tables.joinSmall(merges::mayWrite));
+        forEachFamily(sstFiles -> sstFiles.joinSmall(compactionRunner::mayWrite));
     }
 
     /** Returns the number of SST files. */
     public int tables() {
         int[] count = new int[1];
-        forEachFamily(tables -> count[0] += tables.count());
+        forEachFamily(sstFiles -> count[0] += sstFiles.count());
         return count[0];
     }
 
     /** See {@link ColumnFamilySstFiles#writtenBytes}. */
     public long writtenBytes() {
         long[] bytes = new long[1];
-        forEachFamily(tables -> bytes[0] += tables.writtenBytes());
+        forEachFamily(sstFiles -> bytes[0] += sstFiles.writtenBytes());
         return bytes[0];
     }
 
     private interface FamilyCall {
-        void run(ColumnFamilySstFiles tables) throws RocksDBException;
+        void run(ColumnFamilySstFiles sstFiles) throws RocksDBException;
     }
 
     private void forEachFamily(FamilyCall call) {
@@ -409,7 +412,7 @@ public final class Database implements RowReader, AutoCloseable {
 
     /** Makes running and future calls of {@link #compact} and {@link #merge} return early. */
     public void cancelCompaction() {
-        merges.end();
+        compactionRunner.end();
     }
 
     /** Estimates the size of the rows in {@code [from, to)}. A null {@code to} means no upper bound. */
@@ -469,7 +472,7 @@ public final class Database implements RowReader, AutoCloseable {
         try {
             call.run();
         } catch (RocksDBException e) {
-            throw damage.failure("the state database failed", e);
+            throw corruptionMarker.failure("the state database failed", e);
         } finally {
             release();
         }

@@ -14,13 +14,17 @@ final class RocksCursor implements Cursor {
     private final ReadOptions readOptions;
     private final @Nullable Slice upperBound;
     private final RocksIterator iterator;
-    private final CorruptionMarker damage;
+    private final CorruptionMarker corruptionMarker;
 
-    RocksCursor(RocksIterator iterator, ReadOptions readOptions, @Nullable Slice upperBound, CorruptionMarker damage) {
+    RocksCursor(
+            RocksIterator iterator,
+            ReadOptions readOptions,
+            @Nullable Slice upperBound,
+            CorruptionMarker corruptionMarker) {
         this.iterator = iterator;
         this.readOptions = readOptions;
         this.upperBound = upperBound;
-        this.damage = damage;
+        this.corruptionMarker = corruptionMarker;
     }
 
     /** Makes the first seek, and closes the cursor if that fails. */
@@ -92,7 +96,7 @@ final class RocksCursor implements Cursor {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
                 throw new ScanTooSlowException();
             }
-            throw damage.failure("cannot read the state database", e);
+            throw corruptionMarker.failure("cannot read the state database", e);
         }
     }
 

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
  * shards ({@link RowCacheShard}), so that threads rarely wait for each other.
  */
 final class RowCache {
-    private static final int RING_BITS = 4;
+    private static final int SHARD_BITS = 4;
 
-    private final RowCacheShard[] rings = new RowCacheShard[1 << RING_BITS];
+    private final RowCacheShard[] shards = new RowCacheShard[1 << SHARD_BITS];
 
     /** Incremented by the writing thread, and read by the threads that take snapshots. */
     private volatile long writes;
 
     /** @param maxBytes the limit for the rows. Their index takes up to a sixth more */
     RowCache(int maxBytes) {
-        Arrays.setAll(rings, unused -> new RowCacheShard(maxBytes >> RING_BITS));
+        Arrays.setAll(shards, unused -> new RowCacheShard(maxBytes >> SHARD_BITS));
     }
 
     /** Returns the number of completed writes. A snapshot taken now includes all of them. */
@@ -36,13 +36,13 @@ final class RowCache {
      */
     byte @Nullable [] get(byte[] key, long asOfWrite, Function<byte[], byte @Nullable []> database) {
         long hash = hashOf(key);
-        RowCacheShard ring = ringOf(hash);
-        byte[] known = ring.find(key, hash, asOfWrite);
+        RowCacheShard shard = shardOf(hash);
+        byte[] known = shard.find(key, hash, asOfWrite);
         if (known != null) {
             return known == RowCacheShard.ABSENT ? null : known;
         }
         byte[] value = database.apply(key);
-        ring.read(key, hash, value, asOfWrite);
+        shard.read(key, hash, value, asOfWrite);
         return value;
     }
 
@@ -62,13 +62,13 @@ final class RowCache {
         /** Caches a written row; a null value means that it was deleted. */
         void put(byte[] key, byte @Nullable [] value) {
             long hash = hashOf(key);
-            ringOf(hash).written(key, hash, value, number);
+            shardOf(hash).written(key, hash, value, number);
         }
 
         /** Invalidates all cached rows, and those that readers are about to cache. A range deletion needs this. */
         void forgetAll() {
-            for (RowCacheShard ring : rings) {
-                ring.forgetAll(number);
+            for (RowCacheShard shard : shards) {
+                shard.forgetAll(number);
             }
         }
 
@@ -78,8 +78,8 @@ final class RowCache {
         }
     }
 
-    private RowCacheShard ringOf(long hash) {
-        return rings[(int) (hash >>> (Long.SIZE - RING_BITS))];
+    private RowCacheShard shardOf(long hash) {
+        return shards[(int) (hash >>> (Long.SIZE - SHARD_BITS))];
     }
 
     /** Hashes with FNV-1a, and mixes the result: keys often differ only in their last bytes. */

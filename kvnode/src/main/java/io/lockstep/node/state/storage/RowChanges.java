@@ -60,7 +60,7 @@ final class RowChanges {
     void write(Database database, MetaRowCache metaRows, long expectedBytes) {
         of(ColumnFamily.CURRENT).forEach((key, value) -> {
             if (value != ApplyBatch.DELETED) {
-                database.deleted().beforePut(key);
+                database.tombstoneRanges().beforePut(key);
             }
         });
         try (MutationBatch mutations = new MutationBatch(database, Math.toIntExact(expectedBytes))) {
@@ -78,24 +78,24 @@ final class RowChanges {
             metaRows.clear();
         }
         of(ColumnFamily.META).forEach(metaRows::written);
-        updateCaches(database.recent(), database.deleted());
+        updateCaches(database.rowCache(), database.tombstoneRanges());
     }
 
-    private void updateCaches(RowCache recent, TombstoneRanges deleted) {
+    private void updateCaches(RowCache rowCache, TombstoneRanges tombstoneRanges) {
         NavigableMap<byte[], byte[]> current = of(ColumnFamily.CURRENT);
         List<DeletedRange> ofCurrent = deletedRanges.stream()
                 .filter(range -> range.family() == ColumnFamily.CURRENT)
                 .toList();
-        try (RowCache.Write write = recent.newWrite()) {
+        try (RowCache.Write write = rowCache.newWrite()) {
             if (!ofCurrent.isEmpty()) {
                 write.forgetAll();
             }
             current.forEach((key, value) -> write.put(key, value == ApplyBatch.DELETED ? null : value));
         }
-        ofCurrent.forEach(range -> deleted.afterDeleteRange(range.from(), range.to(), recent.writes()));
+        ofCurrent.forEach(range -> tombstoneRanges.afterDeleteRange(range.from(), range.to(), rowCache.writes()));
         current.forEach((key, value) -> {
             if (value == ApplyBatch.DELETED) {
-                deleted.afterDelete(key, recent.writes());
+                tombstoneRanges.afterDelete(key, rowCache.writes());
             }
         });
     }

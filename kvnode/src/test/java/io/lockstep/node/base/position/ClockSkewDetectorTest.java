@@ -10,10 +10,10 @@ final class ClockSkewDetectorTest {
     private static final long NOW = 1_800_000_000_000L;
     private static final long HOUR = 3_600_000;
 
-    private final ClockSkewDetector watch = new ClockSkewDetector();
+    private final ClockSkewDetector detector = new ClockSkewDetector();
 
     private Finding judge(long seconds, long wrongMillis, long stampMillis, Long... aheadOfOthers) {
-        return watch.evaluate(new ClockSkewDetector.Reading(
+        return detector.evaluate(new ClockSkewDetector.Reading(
                 seconds * 1_000_000_000, NOW + seconds * 1000 + wrongMillis, stampMillis, List.of(aheadOfOthers)));
     }
 

@@ -44,11 +44,11 @@ class BackupFileTest {
             manifest.addFiles(BackupFile.newBuilder().setName(each.getKey()).setSizeBytes(each.getValue().length));
         }
         ByteString.Output out = ByteString.newOutput();
-        try (BackupStreamer source = new BackupStreamer(checkpoint, manifest.build())) {
+        try (BackupStreamer streamer = new BackupStreamer(checkpoint, manifest.build())) {
             long before = Long.MAX_VALUE;
-            for (ByteString piece = source.next(); piece != null; piece = source.next()) {
-                assertThat(source.remainingBytes()).isLessThanOrEqualTo(before);
-                before = source.remainingBytes();
+            for (ByteString piece = streamer.next(); piece != null; piece = streamer.next()) {
+                assertThat(streamer.remainingBytes()).isLessThanOrEqualTo(before);
+                before = streamer.remainingBytes();
                 piece.writeTo(out);
             }
             assertThat(before).isZero();

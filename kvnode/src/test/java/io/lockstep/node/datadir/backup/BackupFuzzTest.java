@@ -33,8 +33,8 @@ public final class BackupFuzzTest {
                 manifest.addFiles(BackupFile.newBuilder().setName(name).setSizeBytes(3));
             }
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            try (BackupStreamer source = new BackupStreamer(folder.path(), manifest.build())) {
-                for (ByteString piece = source.next(); piece != null; piece = source.next()) {
+            try (BackupStreamer streamer = new BackupStreamer(folder.path(), manifest.build())) {
+                for (ByteString piece = streamer.next(); piece != null; piece = streamer.next()) {
                     piece.writeTo(out);
                 }
             }

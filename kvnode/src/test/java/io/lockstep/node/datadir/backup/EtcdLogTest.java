@@ -94,16 +94,16 @@ class EtcdLogTest {
         for (String version : List.of("3.4.23", "3.5.30")) {
             Path killed =
                     EtcdSamples.unpack(version, directory.resolve(version)).resolve("killed");
-            try (EtcdDataReader store =
+            try (EtcdDataReader reader =
                     EtcdDataReader.open(killed, EtcdDataReader.Digest.REQUIRED, ReadProgressListener.NONE)) {
-                assertThat(store.database().members()).singleElement().satisfies(member -> {
-                    assertThat(member.getID()).isEqualTo(store.memberId()).isNotZero();
+                assertThat(reader.database().members()).singleElement().satisfies(member -> {
+                    assertThat(member.getID()).isEqualTo(reader.memberId()).isNotZero();
                     assertThat(member.getName()).isNotEmpty();
                     assertThat(member.getPeerURLsList()).isNotEmpty();
                 });
-                assertThat(store.logEnd().term()).isPositive();
-                assertThat(store.logEnd().index())
-                        .isGreaterThan(store.database().appliedIndex());
+                assertThat(reader.logEnd().term()).isPositive();
+                assertThat(reader.logEnd().index())
+                        .isGreaterThan(reader.database().appliedIndex());
             }
         }
     }

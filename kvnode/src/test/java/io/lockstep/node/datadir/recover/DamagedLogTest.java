@@ -71,11 +71,11 @@ class DamagedLogTest {
     }
 
     private CopyReport report() throws IOException {
-        SurvivingReplica copy = SurvivingReplica.of(LocalMemberDirectory.of(data, ArchiveLocation.NONE), temp);
-        if (copy.data().isPresent()) {
-            copy.data().get().close();
+        SurvivingReplica replica = SurvivingReplica.of(LocalMemberDirectory.of(data, ArchiveLocation.NONE), temp);
+        if (replica.data().isPresent()) {
+            replica.data().get().close();
         }
-        return copy.report();
+        return replica.report();
     }
 
     private ReplicaSelector choose() throws IOException {

@@ -77,10 +77,10 @@ final class ReplicaSelectorTest {
     }
 
     private static ReplicaSelector choose(
-            ArchiveRestoreMode use, CopyReport.Builder archive, Set<String> lost, CopyReport.Builder... copies) {
+            ArchiveRestoreMode mode, CopyReport.Builder archive, Set<String> lost, CopyReport.Builder... copies) {
         return new ReplicaSelector(
                 Stream.of(copies).map(CopyReport.Builder::build).toList(),
-                new ReplicaSelector.Archived(archive.setName("the archive").build(), use),
+                new ReplicaSelector.Archived(archive.setName("the archive").build(), mode),
                 lost,
                 url -> false);
     }

@@ -34,16 +34,16 @@ class RangeResponseMarshallerTest {
                 .setRevision(revision)
                 .setMemberId(-1)
                 .build();
-        EncodedRangeResponse answer = EncodedRangeResponse.of(
+        EncodedRangeResponse response = EncodedRangeResponse.of(
                 header,
                 new RangeResult(
                         revision, kvs.stream().map(KeyValue::toByteString).toList(), count, more));
 
-        InputStream drained = marshaller.stream(answer);
+        InputStream drained = marshaller.stream(response);
         int announced = drained.available();
         ByteArrayOutputStream target = new ByteArrayOutputStream();
         int written = ((Drainable) drained).drainTo(target);
-        byte[] read = marshaller.stream(answer).readAllBytes();
+        byte[] read = marshaller.stream(response).readAllBytes();
 
         assertThat(RangeResponse.parseFrom(target.toByteArray()))
                 .isEqualTo(RangeResponse.newBuilder()

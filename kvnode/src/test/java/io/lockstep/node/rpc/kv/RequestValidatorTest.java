@@ -29,11 +29,11 @@ class RequestValidatorTest {
     private static final String DUPLICATE = "etcdserver: duplicate key given in txn request";
     private static final String TOO_MANY = "etcdserver: too many operations in txn request";
 
-    private final RequestValidator checks = new RequestValidator(TestLimits.DEFAULTS);
+    private final RequestValidator validator = new RequestValidator(TestLimits.DEFAULTS);
 
     @Test
     void range_emptyKey_refused() {
-        refused(NO_KEY, () -> checks.range(RangeRequest.getDefaultInstance()));
+        refused(NO_KEY, () -> validator.range(RangeRequest.getDefaultInstance()));
     }
 
     @Test
@@ -44,18 +44,18 @@ class RequestValidatorTest {
                 .setIgnoreLease(true)
                 .setLease(1);
 
-        refused(NO_KEY, () -> checks.put(all.build()));
+        refused(NO_KEY, () -> validator.put(all.build()));
         all.setKey(bytes("k"));
-        refused("etcdserver: value is provided", () -> checks.put(all.build()));
+        refused("etcdserver: value is provided", () -> validator.put(all.build()));
         all.clearValue();
-        refused("etcdserver: lease is provided", () -> checks.put(all.build()));
+        refused("etcdserver: lease is provided", () -> validator.put(all.build()));
         all.clearLease();
-        checks.put(all.build());
+        validator.put(all.build());
     }
 
     @Test
     void deleteRange_emptyKey_refused() {
-        refused(NO_KEY, () -> checks.deleteRange(DeleteRangeRequest.getDefaultInstance()));
+        refused(NO_KEY, () -> validator.deleteRange(DeleteRangeRequest.getDefaultInstance()));
     }
 
     @Test
@@ -63,18 +63,18 @@ class RequestValidatorTest {
         int limit = TestLimits.DEFAULTS.requests().maxBytes();
         int overhead = putRequest("k", "").getSerializedSize() + 5;
         PutRequest fits = putRequest("k", ByteString.copyFrom(new byte[limit - overhead]));
-        checks.size(fits);
+        validator.size(fits);
 
         PutRequest tooLarge = putRequest("k", ByteString.copyFrom(new byte[limit]));
-        refused("etcdserver: request is too large", () -> checks.size(tooLarge));
+        refused("etcdserver: request is too large", () -> validator.size(tooLarge));
     }
 
     @Test
     void ack_requestsFieldGoesBeforeMetadata() {
         ConsistencyHeaders all = new ConsistencyHeaders(OptionalLong.empty(), 0, Ack.ACK_ALL, true);
-        assertThat(checks.ack(Ack.ACK_UNSET, true, ConsistencyHeaders.NONE)).isEqualTo(Ack.ACK_UNSET);
-        assertThat(checks.ack(Ack.ACK_UNSET, true, all)).isEqualTo(Ack.ACK_ALL);
-        assertThat(checks.ack(Ack.ACK_ACCEPTED, false, all)).isEqualTo(Ack.ACK_ACCEPTED);
+        assertThat(validator.ack(Ack.ACK_UNSET, true, ConsistencyHeaders.NONE)).isEqualTo(Ack.ACK_UNSET);
+        assertThat(validator.ack(Ack.ACK_UNSET, true, all)).isEqualTo(Ack.ACK_ALL);
+        assertThat(validator.ack(Ack.ACK_ACCEPTED, false, all)).isEqualTo(Ack.ACK_ACCEPTED);
     }
 
     @Test
@@ -83,10 +83,10 @@ class RequestValidatorTest {
         ConsistencyHeaders session = new ConsistencyHeaders(OptionalLong.empty(), 5, Ack.ACK_UNSET, true);
         refused(
                 KvError.ACCEPTED_HAS_NO_ANSWER.text(),
-                () -> checks.ack(Ack.ACK_ACCEPTED, true, ConsistencyHeaders.NONE));
-        refused(KvError.ACCEPTED_IN_SESSION.text(), () -> checks.ack(Ack.ACK_ACCEPTED, false, session));
-        refused(KvError.ACK_UNKNOWN.text(), () -> checks.ack(Ack.UNRECOGNIZED, false, ConsistencyHeaders.NONE));
-        assertThat(checks.ack(Ack.ACK_UNSET, true, accepted))
+                () -> validator.ack(Ack.ACK_ACCEPTED, true, ConsistencyHeaders.NONE));
+        refused(KvError.ACCEPTED_IN_SESSION.text(), () -> validator.ack(Ack.ACK_ACCEPTED, false, session));
+        refused(KvError.ACK_UNKNOWN.text(), () -> validator.ack(Ack.UNRECOGNIZED, false, ConsistencyHeaders.NONE));
+        assertThat(validator.ack(Ack.ACK_UNSET, true, accepted))
                 .as("set for all of a client's writes alike: more is promised where less can't be")
                 .isEqualTo(Ack.ACK_QUORUM);
     }
@@ -99,11 +99,11 @@ class RequestValidatorTest {
                     .addSuccess(RequestOp.newBuilder().setRequestTxn(txn))
                     .build();
         }
-        checks.txn(txn);
+        validator.txn(txn);
         TxnRequest deeper = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestTxn(txn))
                 .build();
-        refused(TOO_MANY, () -> checks.txn(deeper));
+        refused(TOO_MANY, () -> validator.txn(deeper));
     }
 
     @Test
@@ -114,17 +114,17 @@ class RequestValidatorTest {
                 .addAllSuccess(Collections.nCopies(128, range("k")))
                 .addAllFailure(Collections.nCopies(128, range("k")))
                 .build();
-        checks.txn(full);
+        validator.txn(full);
 
         refused(
                 TOO_MANY,
-                () -> checks.txn(full.toBuilder().addSuccess(range("k")).build()));
+                () -> validator.txn(full.toBuilder().addSuccess(range("k")).build()));
         refused(
                 TOO_MANY,
-                () -> checks.txn(full.toBuilder().addFailure(range("k")).build()));
+                () -> validator.txn(full.toBuilder().addFailure(range("k")).build()));
         refused(
                 TOO_MANY,
-                () -> checks.txn(full.toBuilder()
+                () -> validator.txn(full.toBuilder()
                         .addCompare(Compare.getDefaultInstance())
                         .build()));
     }
@@ -135,14 +135,14 @@ class RequestValidatorTest {
                 .addAllSuccess(Collections.nCopies(100, range("k")))
                 .build();
         List<RequestOp> others = Collections.nCopies(27, range("k"));
-        checks.txn(TxnRequest.newBuilder()
+        validator.txn(TxnRequest.newBuilder()
                 .addAllSuccess(others)
                 .addSuccess(nested(child))
                 .build());
 
         refused(
                 TOO_MANY,
-                () -> checks.txn(TxnRequest.newBuilder()
+                () -> validator.txn(TxnRequest.newBuilder()
                         .addAllSuccess(others)
                         .addSuccess(nested(child))
                         .addSuccess(range("k"))
@@ -151,19 +151,21 @@ class RequestValidatorTest {
 
     @Test
     void txn_emptyStep_refusedAsKeyNotFound() {
-        refused("etcdserver: key not found", () -> checks.txn(branch(RequestOp.getDefaultInstance())));
-        refused("etcdserver: key not found", () -> checks.txn(branch(nested(branch(RequestOp.getDefaultInstance())))));
+        refused("etcdserver: key not found", () -> validator.txn(branch(RequestOp.getDefaultInstance())));
+        refused(
+                "etcdserver: key not found",
+                () -> validator.txn(branch(nested(branch(RequestOp.getDefaultInstance())))));
     }
 
     @Test
     void txn_faultInTheBranchNotTaken_refusedToo() {
         refused(
                 NO_KEY,
-                () -> checks.txn(
+                () -> validator.txn(
                         TxnRequest.newBuilder().addFailure(putOp("", "v")).build()));
         refused(
                 NO_KEY,
-                () -> checks.txn(TxnRequest.newBuilder()
+                () -> validator.txn(TxnRequest.newBuilder()
                         .addCompare(Compare.getDefaultInstance())
                         .build()));
     }
@@ -172,7 +174,7 @@ class RequestValidatorTest {
     void txn_emptyKeyNextToDuplicate_theShapeIsCheckedFirst() {
         refused(
                 NO_KEY,
-                () -> checks.txn(branch(
+                () -> validator.txn(branch(
                         putOp("b", "1"),
                         putOp("b", "2"),
                         RequestOp.newBuilder()
@@ -185,8 +187,8 @@ class RequestValidatorTest {
         TxnRequest.Builder bounded = branch(nested(branch(putOp("b", "1")))).toBuilder();
         refused(
                 "lockstep: max_staleness_millis and min_revision are for reads: this transaction may write",
-                () -> checks.txn(bounded.setMinRevision(3).build()));
-        checks.txn(branch(range("b")).toBuilder().setMaxStalenessMillis(0).build());
+                () -> validator.txn(bounded.setMinRevision(3).build()));
+        validator.txn(branch(range("b")).toBuilder().setMaxStalenessMillis(0).build());
     }
 
     @Test
@@ -213,34 +215,34 @@ class RequestValidatorTest {
     /** These etcd 3.5.30 lets pass: whether a key really changes twice is found when they are executed. */
     @Test
     void txn_keyThatMayChangeTwiceUnseenByEtcd_passes() {
-        checks.txn(branch(del("a", "\0"), putOp("b", "1")));
-        checks.txn(branch(putOp("b", "1"), del("a", "\0")));
-        checks.txn(branch(nested(branch(putOp("b", "1"))), nested(branch(del("b", "")))));
+        validator.txn(branch(del("a", "\0"), putOp("b", "1")));
+        validator.txn(branch(putOp("b", "1"), del("a", "\0")));
+        validator.txn(branch(nested(branch(putOp("b", "1"))), nested(branch(del("b", "")))));
     }
 
     @Test
     void txn_differentKeysOrBranches_allowed() {
-        checks.txn(branch(del("a", "c"), del("b", "d"), del("b", "")));
-        checks.txn(branch(del("a", "b"), putOp("b", "1")));
-        checks.txn(branch(del("c", "a"), putOp("b", "1")));
-        checks.txn(branch(range("b"), putOp("b", "1"), range("b")));
-        checks.txn(TxnRequest.newBuilder()
+        validator.txn(branch(del("a", "c"), del("b", "d"), del("b", "")));
+        validator.txn(branch(del("a", "b"), putOp("b", "1")));
+        validator.txn(branch(del("c", "a"), putOp("b", "1")));
+        validator.txn(branch(range("b"), putOp("b", "1"), range("b")));
+        validator.txn(TxnRequest.newBuilder()
                 .addSuccess(putOp("b", "1"))
                 .addFailure(del("b", ""))
                 .build());
-        checks.txn(branch(nested(TxnRequest.newBuilder()
+        validator.txn(branch(nested(TxnRequest.newBuilder()
                 .addSuccess(putOp("b", "1"))
                 .addFailure(putOp("b", "2"))
                 .build())));
-        checks.txn(branch(nested(TxnRequest.newBuilder()
+        validator.txn(branch(nested(TxnRequest.newBuilder()
                 .addSuccess(putOp("b", "1"))
                 .addFailure(del("b", ""))
                 .build())));
-        checks.txn(branch(del("b\0", "\0"), putOp("b", "1")));
+        validator.txn(branch(del("b\0", "\0"), putOp("b", "1")));
     }
 
     private void duplicate(TxnRequest request) {
-        refused(DUPLICATE, () -> checks.txn(request));
+        refused(DUPLICATE, () -> validator.txn(request));
     }
 
     private static void refused(String text, Runnable check) {

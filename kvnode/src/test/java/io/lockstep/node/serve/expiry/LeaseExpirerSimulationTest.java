@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LeaseExpirerSimulationTest {
     private static final int STEPS = 3_000;
 
-    private final LeaseDeadlines times = new LeaseDeadlines();
+    private final LeaseDeadlines deadlines = new LeaseDeadlines();
     private final ExpiryRateLimiter pace = new ExpiryRateLimiter();
     /** When each was last renewed: by the simplest account there is. */
     private final Map<Lease, Long> renewedNanos = new HashMap<>();
@@ -49,7 +49,7 @@ class LeaseExpirerSimulationTest {
             answer();
         }
         assertThat(leases).isEmpty();
-        assertThat(times.size()).isZero();
+        assertThat(deadlines.size()).isZero();
     }
 
     private void step(Random random) {
@@ -78,17 +78,17 @@ class LeaseExpirerSimulationTest {
                 : new Lease(id, known.ttlSeconds(), known.grant(), known.renewals() + 1);
         leases.put(id, lease);
         renewedNanos.put(lease, nowNanos);
-        times.begins(lease, nowNanos);
+        deadlines.begins(lease, nowNanos);
     }
 
     private void end(long id) {
         leases.remove(id);
-        times.ended(id);
+        deadlines.ended(id);
     }
 
     private void pass(long millis) {
         nowNanos += Duration.ofMillis(millis).toNanos();
-        List<Lease> due = times.overdue(pace.allowed(leadership, nowNanos), nowNanos);
+        List<Lease> due = deadlines.overdue(pace.allowed(leadership, nowNanos), nowNanos);
         if (!due.isEmpty()) {
             pace.confirming(due.size());
             assertThat(confirming).as("one confirmation at a time").isEmpty();
@@ -102,7 +102,7 @@ class LeaseExpirerSimulationTest {
             return;
         }
         List<Lease> ending = confirming.stream()
-                .filter(lease -> leads && times.isOverdue(lease, nowNanos))
+                .filter(lease -> leads && deadlines.isOverdue(lease, nowNanos))
                 .toList();
         pace.confirmed(ending.size());
         if (leads) {

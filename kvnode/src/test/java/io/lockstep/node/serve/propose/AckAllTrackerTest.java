@@ -17,7 +17,7 @@ class AckAllTrackerTest {
     private record Asked(long member, long index, Duration timeout, CompletableFuture<Long> answer) {}
 
     private final List<Asked> asked = new ArrayList<>();
-    private final AckAllTracker elsewhere = new AckAllTracker(this::ask, ELECTION, TestAdmission.control());
+    private final AckAllTracker ackTracker = new AckAllTracker(this::ask, ELECTION, TestAdmission.control());
     private final long start = System.nanoTime();
     private final long deadline = in(Duration.ofSeconds(7));
 
@@ -28,7 +28,7 @@ class AckAllTrackerTest {
     }
 
     private CompletableFuture<List<Long>> await(long index, List<Long> members, long bytes, long deadlineNanos) {
-        return elsewhere.await(
+        return ackTracker.await(
                 index, members, new AckAllTracker.Caller(TestAdmission.newClient(), bytes, deadlineNanos));
     }
 
@@ -74,15 +74,15 @@ class AckAllTrackerTest {
             waiting.add(await(1, List.of(2L), 100, deadline));
         }
         assertThat(await(1, List.of(2L), 100, deadline)).isCompletedWithValue(List.of(2L));
-        assertThat(elsewhere.waiting()).isEqualTo(AckAllTracker.MAX_WAITING);
-        assertThat(elsewhere.waitingBytes()).isEqualTo(100L * AckAllTracker.MAX_WAITING);
-        assertThat(elsewhere.notAwaitedTotal()).isEqualTo(2);
+        assertThat(ackTracker.waiting()).isEqualTo(AckAllTracker.MAX_WAITING);
+        assertThat(ackTracker.waitingBytes()).isEqualTo(100L * AckAllTracker.MAX_WAITING);
+        assertThat(ackTracker.notAwaitedTotal()).isEqualTo(2);
         assertThat(waiting).noneMatch(CompletableFuture::isDone);
 
         answer(0, 1);
 
         assertThat(waiting).allMatch(CompletableFuture::isDone);
-        assertThat(elsewhere.waitingBytes()).isZero();
+        assertThat(ackTracker.waitingBytes()).isZero();
         assertThat(await(2, List.of(2L), 100, deadline)).isNotDone();
     }
 
@@ -90,10 +90,10 @@ class AckAllTrackerTest {
     void tick_memberLagsUntilTheDeadline_isNamed() {
         CompletableFuture<List<Long>> write = await(10, List.of(2L), 100, in(Duration.ofMillis(1_800)));
         answer(0, 9);
-        elsewhere.onTick(in(Duration.ofMillis(1_700)));
+        ackTracker.onTick(in(Duration.ofMillis(1_700)));
         assertThat(write).as("it has answered").isNotDone();
         answer(1, 9);
-        elsewhere.onTick(in(Duration.ofMillis(1_900)));
+        ackTracker.onTick(in(Duration.ofMillis(1_900)));
         assertThat(write).isCompletedWithValue(List.of(2L));
     }
 
@@ -101,10 +101,10 @@ class AckAllTrackerTest {
     void tick_memberSilentForTwoElectionTimeouts_isNamedAndTheOthersAwaited() {
         CompletableFuture<List<Long>> write = await(10, List.of(2L, 3L), 100, deadline);
         asked.get(0).answer.completeExceptionally(new KvException.Failed(KvError.NO_LEADER));
-        elsewhere.onTick(in(Duration.ofMillis(1_900)));
+        ackTracker.onTick(in(Duration.ofMillis(1_900)));
         assertThat(write).isNotDone();
         answer(1, 10);
-        elsewhere.onTick(in(Duration.ofMillis(2_100)));
+        ackTracker.onTick(in(Duration.ofMillis(2_100)));
         assertThat(write).isCompletedWithValue(List.of(2L));
     }
 
@@ -112,7 +112,7 @@ class AckAllTrackerTest {
     void await_memberIsBackAfterSilence_isAwaitedAgain() {
         await(10, List.of(2L), 100, deadline);
         asked.get(0).answer.completeExceptionally(new KvException.Failed(KvError.NO_LEADER));
-        elsewhere.onTick(in(Duration.ofMillis(2_100)));
+        ackTracker.onTick(in(Duration.ofMillis(2_100)));
         CompletableFuture<List<Long>> next = await(11, List.of(2L), 100, deadline);
         assertThat(asked.get(1).timeout())
                 .as("one that is back and lags says so in time")
@@ -124,7 +124,7 @@ class AckAllTrackerTest {
     @Test
     void await_writesOfOneClient_leaveSpaceForOthers() {
         for (int i = 0; i < AckAllTracker.MAX_WAITING; i++) {
-            elsewhere.await(1, List.of(2L), new AckAllTracker.Caller(TestAdmission.GREEDY, 100, deadline));
+            ackTracker.await(1, List.of(2L), new AckAllTracker.Caller(TestAdmission.GREEDY, 100, deadline));
         }
         assertThat(await(1, List.of(2L), 100, deadline)).isNotDone();
     }
@@ -132,7 +132,7 @@ class AckAllTrackerTest {
     @Test
     void close_openWrites_areAnsweredWithWhoIsMissing() {
         CompletableFuture<List<Long>> write = await(10, List.of(2L), 100, deadline);
-        elsewhere.close();
+        ackTracker.close();
         assertThat(write).isCompletedWithValue(List.of(2L));
     }
 }

@@ -12,13 +12,13 @@ final class EarlySnapshotTriggerTest {
     private boolean renewed;
     private long minutes;
     private long logBytes;
-    private final EarlySnapshotTrigger renewal =
+    private final EarlySnapshotTrigger snapshotTrigger =
             new EarlySnapshotTrigger(() -> sizes, cause -> renewed = true, Runnable::run, 0);
 
     private boolean renews(Size snapshot, Size state) {
         sizes = new Sizes(snapshot, state, logBytes);
         renewed = false;
-        renewal.onTick(TimeUnit.MINUTES.toNanos(++minutes));
+        snapshotTrigger.onTick(TimeUnit.MINUTES.toNanos(++minutes));
         return renewed;
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RetentionPolicyTest {
     private static final int STEP_SECONDS = 20;
 
-    private final RetentionAgeStore notes = new InMemoryAgeStore();
+    private final RetentionAgeStore ageStore = new InMemoryAgeStore();
 
     /** Returns each compaction as "minute:revision". */
     private static List<String> run(RetentionPolicy rule, Duration time, int leadsFromMinute) {
@@ -43,21 +43,21 @@ class RetentionPolicyTest {
         assertThat(CompactionRule.class.getPermittedSubclasses())
                 .as("the rules that Retention.of and this test know")
                 .containsExactlyInAnyOrder(off.getClass(), periodic.getClass(), revisions.getClass());
-        assertThat(RetentionPolicy.of(off, notes, 0)).isEmpty();
-        assertThat(RetentionPolicy.of(periodic, notes, 0)).containsInstanceOf(RetentionPolicy.Periodic.class);
-        assertThat(RetentionPolicy.of(revisions, notes, 0)).containsInstanceOf(RetentionPolicy.KeepRevisions.class);
+        assertThat(RetentionPolicy.of(off, ageStore, 0)).isEmpty();
+        assertThat(RetentionPolicy.of(periodic, ageStore, 0)).containsInstanceOf(RetentionPolicy.Periodic.class);
+        assertThat(RetentionPolicy.of(revisions, ageStore, 0)).containsInstanceOf(RetentionPolicy.KeepRevisions.class);
     }
 
     @Test
     void periodic_shorterThanAnHour_compactsOncePerPeriodToAPeriodAgo() {
-        RetentionPolicy rule = new RetentionPolicy.Periodic(Duration.ofMinutes(30), notes, 0);
+        RetentionPolicy rule = new RetentionPolicy.Periodic(Duration.ofMinutes(30), ageStore, 0);
 
         assertThat(run(rule, Duration.ofMinutes(95), 0)).containsExactly("30:1", "60:1801", "90:3601");
     }
 
     @Test
     void periodic_longerThanAnHour_compactsEveryHourAfterTheFirstPeriod() {
-        RetentionPolicy rule = new RetentionPolicy.Periodic(Duration.ofHours(3), notes, 0);
+        RetentionPolicy rule = new RetentionPolicy.Periodic(Duration.ofHours(3), ageStore, 0);
 
         List<String> compactions = run(rule, Duration.ofHours(5), 0);
 
@@ -66,14 +66,14 @@ class RetentionPolicyTest {
 
     @Test
     void periodic_leadsOnlyLater_hasFollowedTheRevisions() {
-        RetentionPolicy rule = new RetentionPolicy.Periodic(Duration.ofMinutes(30), notes, 0);
+        RetentionPolicy rule = new RetentionPolicy.Periodic(Duration.ofMinutes(30), ageStore, 0);
 
         assertThat(run(rule, Duration.ofMinutes(50), 45)).containsExactly("45:901");
     }
 
     @Test
     void periodic_compactionFails_isTriedAgainAtTheNextLook() {
-        RetentionPolicy rule = new RetentionPolicy.Periodic(Duration.ofMinutes(10), notes, 0);
+        RetentionPolicy rule = new RetentionPolicy.Periodic(Duration.ofMinutes(10), ageStore, 0);
         List<Integer> dueAt = new ArrayList<>();
         for (int second = 0; second <= 640; second += STEP_SECONDS) {
             if (rule.due(TimeUnit.SECONDS.toNanos(second), 1 + second, true).isPresent()) {
@@ -100,7 +100,7 @@ class RetentionPolicyTest {
         long compacted = 0;
         while (revision < 4 * period.toSeconds()) {
             long now = origins.nextLong();
-            RetentionPolicy rule = new RetentionPolicy.Periodic(period, notes, now);
+            RetentionPolicy rule = new RetentionPolicy.Periodic(period, ageStore, now);
             for (int second = 0; second < lifeSeconds; second += STEP_SECONDS) {
                 OptionalLong due = rule.due(now, revision, true);
                 if (due.isPresent()) {
@@ -118,9 +118,9 @@ class RetentionPolicyTest {
 
     @Test
     void periodic_storeWasRolledBack_givesNewRevisionsNoOldAge() {
-        notes.write(new long[] {100, TimeUnit.MINUTES.toNanos(20)});
+        ageStore.write(new long[] {100, TimeUnit.MINUTES.toNanos(20)});
 
-        assertThat(run(new RetentionPolicy.Periodic(Duration.ofMinutes(30), notes, 0), Duration.ofMinutes(29), 0))
+        assertThat(run(new RetentionPolicy.Periodic(Duration.ofMinutes(30), ageStore, 0), Duration.ofMinutes(29), 0))
                 .isEmpty();
     }
 }

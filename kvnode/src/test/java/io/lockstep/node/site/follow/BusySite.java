@@ -73,7 +73,7 @@ final class BusySite implements LocalStandbyNode {
 
     @Override
     public CompletableFuture<SourceHeadRevision> verify(SourceClient source) {
-        return source.newest(SourceClient.ANSWER_TIMEOUT);
+        return source.head(SourceClient.ANSWER_TIMEOUT);
     }
 
     @Override

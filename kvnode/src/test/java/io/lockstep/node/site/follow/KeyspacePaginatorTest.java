@@ -45,14 +45,14 @@ class KeyspacePaginatorTest {
         NavigableSet<ByteString> keys = new TreeSet<>(ORDER);
         keys.addAll(stored);
         List<ByteString> expected = List.copyOf(keys);
-        KeyspacePaginator ranges = new KeyspacePaginator();
+        KeyspacePaginator paginator = new KeyspacePaginator();
         int read = 0;
-        while (!ranges.isComplete()) {
-            RangeResponse page = page(keys, ranges);
+        while (!paginator.isComplete()) {
+            RangeResponse page = page(keys, paginator);
             for (KeyValue key : page.getKvsList()) {
                 assertThat(key.getKey()).isEqualTo(expected.get(read++));
             }
-            ranges.onPage(page, LIMIT);
+            paginator.onPage(page, LIMIT);
         }
         assertThat(read).isEqualTo(expected.size());
     }

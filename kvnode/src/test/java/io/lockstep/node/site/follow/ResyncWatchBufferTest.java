@@ -17,7 +17,7 @@ class ResyncWatchBufferTest {
     private static final int REVISION = 8;
 
     private final SourceWatch watch = new SourceWatch(new Received(), () -> {});
-    private final ResyncWatchBuffer early = new ResyncWatchBuffer(REVISION);
+    private final ResyncWatchBuffer resyncBuffer = new ResyncWatchBuffer(REVISION);
     private final Received follower = new Received();
 
     private static final class Received implements SourceWatch.Listener {
@@ -44,42 +44,43 @@ class ResyncWatchBufferTest {
 
     @Test
     void answersDuringTheCopy_reachTheFollowerOneByOne_thenThoseAfterIt() {
-        early.setWatch(watch);
-        early.onAnswer(watch, answer(8, 1));
-        early.onAnswer(watch, answer(9, 1));
+        resyncBuffer.setWatch(watch);
+        resyncBuffer.onAnswer(watch, answer(8, 1));
+        resyncBuffer.onAnswer(watch, answer(9, 1));
 
-        assertThat(early.continueFor(follower, REVISION)).isSameAs(watch);
+        assertThat(resyncBuffer.continueFor(follower, REVISION)).isSameAs(watch);
         assertThat(follower.answers).containsExactly(answer(8, 1));
-        early.next();
-        early.next();
+        resyncBuffer.next();
+        resyncBuffer.next();
         assertThat(follower.answers).containsExactly(answer(8, 1), answer(9, 1));
-        early.onAnswer(watch, answer(10, 1));
-        early.onAnswer(watch, answer(11, 1));
+        resyncBuffer.onAnswer(watch, answer(10, 1));
+        resyncBuffer.onAnswer(watch, answer(11, 1));
         assertThat(follower.answers).as("only when it asks for more").hasSize(3);
     }
 
     @Test
     void moreThanMemoryHolds_endsTheWatch() {
-        early.setWatch(watch);
-        early.onAnswer(watch, answer(8, 1 << 20));
-        early.onAnswer(watch, answer(9, (int) ResyncWatchBuffer.MAX_BYTES));
-        assertThat(early.continueFor(follower, REVISION)).isNull();
+        resyncBuffer.setWatch(watch);
+        resyncBuffer.onAnswer(watch, answer(8, 1 << 20));
+        resyncBuffer.onAnswer(watch, answer(9, (int) ResyncWatchBuffer.MAX_BYTES));
+        assertThat(resyncBuffer.continueFor(follower, REVISION)).isNull();
     }
 
     @Test
     void siteAtAnotherRevision_doesNotContinue() {
-        early.setWatch(watch);
-        early.onAnswer(watch, answer(8, 1));
-        assertThat(early.continueFor(follower, REVISION + 1)).isNull();
+        resyncBuffer.setWatch(watch);
+        resyncBuffer.onAnswer(watch, answer(8, 1));
+        assertThat(resyncBuffer.continueFor(follower, REVISION + 1)).isNull();
         assertThat(follower.answers).isEmpty();
     }
 
     @Test
     void tinyEvents_countWithTheirHeap() {
-        early.setWatch(watch);
+        resyncBuffer.setWatch(watch);
         List<Event> events = Collections.nCopies(
                 (int) ResyncWatchBuffer.MAX_BYTES / 100, answer(8, 0).getEvents(0));
-        early.onAnswer(watch, WatchResponse.newBuilder().addAllEvents(events).build());
-        assertThat(early.continueFor(follower, REVISION)).isNull();
+        resyncBuffer.onAnswer(
+                watch, WatchResponse.newBuilder().addAllEvents(events).build());
+        assertThat(resyncBuffer.continueFor(follower, REVISION)).isNull();
     }
 }

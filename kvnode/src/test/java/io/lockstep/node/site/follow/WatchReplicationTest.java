@@ -36,7 +36,7 @@ class WatchReplicationTest {
     void awaitTimeline() {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
-                .until(() -> client.newest(SourceClient.ANSWER_TIMEOUT).get().timeline() != 0);
+                .until(() -> client.head(SourceClient.ANSWER_TIMEOUT).get().timeline() != 0);
     }
 
     @AfterEach
@@ -47,11 +47,11 @@ class WatchReplicationTest {
         source.close();
     }
 
-    private WatchReplication followPutOf(String key, @Nullable ResyncWatchBuffer early) {
+    private WatchReplication followPutOf(String key, @Nullable ResyncWatchBuffer resyncBuffer) {
         var unused = KVGrpc.newBlockingStub(source.channel(0)).put(putRequest(key));
-        ReplicationContext link = new ReplicationContext(
+        ReplicationContext context = new ReplicationContext(
                 site, client, SiteRecord.getDefaultInstance(), new LeaseTtlCache(client), new WatchSilenceBackoff());
-        return new WatchReplication(link, thread, early, false);
+        return new WatchReplication(context, thread, resyncBuffer, false);
     }
 
     @Test
@@ -59,17 +59,17 @@ class WatchReplicationTest {
         ResyncWatchBuffer ended = new ResyncWatchBuffer(2);
         ended.close();
 
-        WatchReplication following = followPutOf("k", ended);
+        WatchReplication replication = followPutOf("k", ended);
 
         assertThat(site.firstProposed.get(20, TimeUnit.SECONDS).getFollow().getEventsList())
                 .hasSize(1);
         assertThat(site.askedForRows).isNotDone();
-        thread.submit(following::stop).get();
+        thread.submit(replication::stop).get();
     }
 
     @Test
     void revisionWithASharedKey_isProposedOnlyAfterItsRows() throws Exception {
-        WatchReplication following = followPutOf("shared/k", null);
+        WatchReplication replication = followPutOf("shared/k", null);
         CompletableFuture.anyOf(site.askedForRows, site.firstProposed).get(20, TimeUnit.SECONDS);
         thread.submit(() -> {}).get();
         assertThat(site.firstProposed).as("S11: a revision before its rows").isNotDone();
@@ -77,6 +77,6 @@ class WatchReplicationTest {
         site.rows.complete(2L);
 
         assertThat(site.firstProposed.get(20, TimeUnit.SECONDS).hasFollow()).isTrue();
-        thread.submit(following::stop).get();
+        thread.submit(replication::stop).get();
     }
 }

@@ -19,7 +19,7 @@ class WatchToCommandPipelineTest {
     private static final WatchToCommandPipeline.Limits LIMITS =
             new WatchToCommandPipeline.Limits(3, 1_000, 500, 20_000);
 
-    private final WatchToCommandPipeline feed = new WatchToCommandPipeline(LIMITS, 7, 10);
+    private final WatchToCommandPipeline pipeline = new WatchToCommandPipeline(LIMITS, 7, 10);
 
     private static Event event(long revision, String key) {
         return Event.newBuilder()
@@ -45,9 +45,9 @@ class WatchToCommandPipelineTest {
 
     @Test
     void answerWithManyRevisions_becomesOneCommandForEach() {
-        feed.onAnswer(answer(event(11, "a"), event(11, "b"), event(12, "a")));
+        pipeline.onAnswer(answer(event(11, "a"), event(11, "b"), event(12, "a")));
 
-        List<Follow> commands = feed.takeCommands();
+        List<Follow> commands = pipeline.takeCommands();
         assertThat(commands).extracting(Follow::getPreviousRevision).containsExactly(10L, 11L);
         assertThat(commands).extracting(Follow::getEpoch).containsOnly(7L);
         assertThat(commands)
@@ -57,89 +57,91 @@ class WatchToCommandPipelineTest {
 
     @Test
     void revisionInFragments_isProposedOnceAllOfItIsHere() {
-        feed.onAnswer(fragment(event(11, "a")));
-        feed.onAnswer(fragment(event(11, "b")));
-        assertThat(feed.takeCommands()).isEmpty();
+        pipeline.onAnswer(fragment(event(11, "a")));
+        pipeline.onAnswer(fragment(event(11, "b")));
+        assertThat(pipeline.takeCommands()).isEmpty();
 
-        feed.onAnswer(answer(event(11, "c"), event(12, "d")));
-        assertThat(feed.takeCommands())
+        pipeline.onAnswer(answer(event(11, "c"), event(12, "d")));
+        assertThat(pipeline.takeCommands())
                 .extracting(WatchToCommandPipelineTest::keys)
                 .containsExactly(List.of("a", "b", "c"), List.of("d"));
     }
 
     @Test
     void skippedRevision_endsTheFeedAfterWhatCameBefore() {
-        feed.onAnswer(answer(event(11, "a"), event(13, "b")));
+        pipeline.onAnswer(answer(event(11, "a"), event(13, "b")));
 
-        assertThat(feed.takeCommands()).extracting(Follow::getPreviousRevision).containsExactly(10L);
-        assertThat(feed.isOver()).isFalse();
-        feed.onOutcome(true);
-        assertThat(feed.isOver()).isTrue();
-        assertThat(feed.end()).contains(new End.OutOfOrder(12, 13));
+        assertThat(pipeline.takeCommands())
+                .extracting(Follow::getPreviousRevision)
+                .containsExactly(10L);
+        assertThat(pipeline.isOver()).isFalse();
+        pipeline.onOutcome(true);
+        assertThat(pipeline.isOver()).isTrue();
+        assertThat(pipeline.end()).contains(new End.OutOfOrder(12, 13));
     }
 
     @Test
     void revisionThatContinuesInAnAnswerOfItsOwn_isNotTakenForComplete() {
-        feed.onAnswer(answer(event(11, "a")));
-        feed.onAnswer(answer(event(11, "b")));
+        pipeline.onAnswer(answer(event(11, "a")));
+        pipeline.onAnswer(answer(event(11, "b")));
 
-        assertThat(feed.end()).contains(new End.OutOfOrder(12, 11));
+        assertThat(pipeline.end()).contains(new End.OutOfOrder(12, 11));
     }
 
     @Test
     void compactedWatch_saysSoOnceAllBeforeIsApplied() {
-        feed.onAnswer(answer(event(11, "a")));
-        feed.onAnswer(WatchResponse.newBuilder()
+        pipeline.onAnswer(answer(event(11, "a")));
+        pipeline.onAnswer(WatchResponse.newBuilder()
                 .setCanceled(true)
                 .setCompactRevision(50)
                 .build());
-        assertThat(feed.takeCommands()).hasSize(1);
-        assertThat(feed.isOver()).isFalse();
+        assertThat(pipeline.takeCommands()).hasSize(1);
+        assertThat(pipeline.isOver()).isFalse();
 
-        feed.onOutcome(true);
-        assertThat(feed.isOver()).isTrue();
-        assertThat(feed.end()).contains(new End.TooFarBehind(50));
+        pipeline.onOutcome(true);
+        assertThat(pipeline.isOver()).isTrue();
+        assertThat(pipeline.end()).contains(new End.TooFarBehind(50));
     }
 
     @Test
     void revisionLargerThanACommand_isNotProposedInPart() {
         String longKey = "x".repeat(300);
-        feed.onAnswer(fragment(event(11, longKey)));
-        feed.onAnswer(fragment(event(11, longKey)));
-        feed.onAnswer(answer(event(11, "end"), event(12, "next")));
+        pipeline.onAnswer(fragment(event(11, longKey)));
+        pipeline.onAnswer(fragment(event(11, longKey)));
+        pipeline.onAnswer(answer(event(11, "end"), event(12, "next")));
 
-        assertThat(feed.takeCommands()).isEmpty();
-        assertThat(feed.isOver()).isTrue();
-        assertThat(feed.end()).contains(new End.TooLarge(11));
+        assertThat(pipeline.takeCommands()).isEmpty();
+        assertThat(pipeline.isOver()).isTrue();
+        assertThat(pipeline.end()).contains(new End.TooLarge(11));
     }
 
     @Test
     void commandsInFlight_areBoundedInNumberAndBytes() {
         for (int revision = 11; revision <= 15; revision++) {
-            assertThat(feed.wantsMore()).isTrue();
-            feed.onAnswer(answer(event(revision, "x".repeat(30))));
+            assertThat(pipeline.wantsMore()).isTrue();
+            pipeline.onAnswer(answer(event(revision, "x".repeat(30))));
         }
-        assertThat(feed.wantsMore()).isFalse();
-        assertThat(feed.takeCommands()).hasSize(LIMITS.maxCommands());
-        assertThat(feed.takeCommands()).isEmpty();
+        assertThat(pipeline.wantsMore()).isFalse();
+        assertThat(pipeline.takeCommands()).hasSize(LIMITS.maxCommands());
+        assertThat(pipeline.takeCommands()).isEmpty();
 
-        feed.onOutcome(true);
-        assertThat(feed.takeCommands()).hasSize(1);
-        assertThat(feed.wantsMore()).isTrue();
+        pipeline.onOutcome(true);
+        assertThat(pipeline.takeCommands()).hasSize(1);
+        assertThat(pipeline.wantsMore()).isTrue();
     }
 
     @Test
     void failedCommand_endsTheFeedOnceAllOutcomesAreKnown() {
-        feed.onAnswer(answer(event(11, "a"), event(12, "a"), event(13, "a"), event(14, "a")));
-        assertThat(feed.takeCommands()).hasSize(3);
-        feed.onOutcome(true);
-        feed.onOutcome(false);
-        assertThat(feed.takeCommands()).isEmpty();
-        assertThat(feed.isOver()).isFalse();
+        pipeline.onAnswer(answer(event(11, "a"), event(12, "a"), event(13, "a"), event(14, "a")));
+        assertThat(pipeline.takeCommands()).hasSize(3);
+        pipeline.onOutcome(true);
+        pipeline.onOutcome(false);
+        assertThat(pipeline.takeCommands()).isEmpty();
+        assertThat(pipeline.isOver()).isFalse();
 
-        feed.onOutcome(false);
-        assertThat(feed.isOver()).isTrue();
-        assertThat(feed.end()).isEmpty();
+        pipeline.onOutcome(false);
+        assertThat(pipeline.isOver()).isTrue();
+        assertThat(pipeline.end()).isEmpty();
     }
 
     /** A standby that starts again after each lost command, and a source whose answers are cut anywhere. */
@@ -163,48 +165,48 @@ class WatchToCommandPipelineTest {
     }
 
     private static void follow(Random random, List<List<Event>> source, List<List<Event>> standby) {
-        WatchToCommandPipeline feed = new WatchToCommandPipeline(LIMITS, 1, standby.size());
+        WatchToCommandPipeline pipeline = new WatchToCommandPipeline(LIMITS, 1, standby.size());
         List<Event> rest = new ArrayList<>();
         source.subList(standby.size(), source.size()).forEach(rest::addAll);
         List<Follow> log = new ArrayList<>();
-        while (!feed.isOver() && !(rest.isEmpty() && log.isEmpty() && standby.size() == source.size())) {
-            if (feed.wantsMore() && !rest.isEmpty()) {
+        while (!pipeline.isOver() && !(rest.isEmpty() && log.isEmpty() && standby.size() == source.size())) {
+            if (pipeline.wantsMore() && !rest.isEmpty()) {
                 List<Event> next = rest.subList(0, 1 + random.nextInt(Math.min(6, rest.size())));
                 boolean cut = next.size() < rest.size()
                         && rest.get(next.size()).getKv().getModRevision()
                                 == next.get(next.size() - 1).getKv().getModRevision();
                 Event[] events = next.toArray(Event[]::new);
-                feed.onAnswer(cut ? fragment(events) : answer(events));
+                pipeline.onAnswer(cut ? fragment(events) : answer(events));
                 next.clear();
             }
-            log.addAll(feed.takeCommands());
+            log.addAll(pipeline.takeCommands());
             if (!log.isEmpty() && random.nextBoolean()) {
                 Follow command = log.remove(0);
                 boolean applied = command.getPreviousRevision() == standby.size() && random.nextInt(20) > 0;
                 if (applied) {
                     standby.add(command.getEventsList());
                 }
-                feed.onOutcome(applied);
+                pipeline.onOutcome(applied);
             }
         }
     }
 
     @Test
     void siteThatIsTooBusy_getsTheRefusedCommandsAgain() {
-        feed.onAnswer(answer(event(11, "a"), event(12, "b"), event(13, "c")));
-        List<Follow> first = feed.takeCommands();
-        feed.onRefusal(); // 12
-        feed.proposeAgain();
-        assertThat(feed.takeCommands()).as("11 may still be applied").isEmpty();
-        feed.onOutcome(true); // 11
-        feed.onOutcome(false); // 13 needs 12
-        assertThat(feed.isOver()).isFalse();
-        assertThat(feed.takeCommands()).as("not without a pause").isEmpty();
+        pipeline.onAnswer(answer(event(11, "a"), event(12, "b"), event(13, "c")));
+        List<Follow> first = pipeline.takeCommands();
+        pipeline.onRefusal(); // 12
+        pipeline.proposeAgain();
+        assertThat(pipeline.takeCommands()).as("11 may still be applied").isEmpty();
+        pipeline.onOutcome(true); // 11
+        pipeline.onOutcome(false); // 13 needs 12
+        assertThat(pipeline.isOver()).isFalse();
+        assertThat(pipeline.takeCommands()).as("not without a pause").isEmpty();
 
-        feed.proposeAgain();
-        assertThat(feed.takeCommands()).as("one at a time").containsExactly(first.get(1));
-        feed.onOutcome(true);
-        assertThat(feed.takeCommands()).containsExactly(first.get(2));
+        pipeline.proposeAgain();
+        assertThat(pipeline.takeCommands()).as("one at a time").containsExactly(first.get(1));
+        pipeline.onOutcome(true);
+        assertThat(pipeline.takeCommands()).containsExactly(first.get(2));
     }
 
     @Test

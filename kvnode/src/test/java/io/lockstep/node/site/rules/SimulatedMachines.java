@@ -336,7 +336,7 @@ final class SimulatedMachines {
         }
         Change old = store.content;
         boolean isExact = store.record.getOrderedCopy().getTimelinesCount() > 0;
-        store.record = store.rules().afterCopy();
+        store.record = store.transitions().afterCopy();
         store.content = source.content;
         store.halfCopied = null;
         store.revision = source.revision;

@@ -110,7 +110,7 @@ final class SimulatedStore {
                 software);
     }
 
-    SiteRoleTransitions rules() {
+    SiteRoleTransitions transitions() {
         return new SiteRoleTransitions(record, clusterId, revision);
     }
 
@@ -134,7 +134,7 @@ final class SimulatedStore {
             software = Software.CURRENT;
         }
         SiteRecord before = record;
-        record = rules().after(change);
+        record = transitions().after(change);
         if (record.getPromoting() && !before.getPromoting()) {
             promotingMillis = nowMillis;
         }

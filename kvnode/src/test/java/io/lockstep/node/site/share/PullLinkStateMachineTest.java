@@ -34,7 +34,7 @@ class PullLinkStateMachineTest {
             .setPosition(10)
             .setCaughtUp(10);
     private final LinkHealth health = new LinkHealth(0);
-    private final PullLinkStateMachine core = new PullLinkStateMachine(record(), peer.build(), health, 0);
+    private final PullLinkStateMachine stateMachine = new PullLinkStateMachine(record(), peer.build(), health, 0);
 
     private long millis;
 
@@ -47,12 +47,12 @@ class PullLinkStateMachineTest {
     }
 
     private void publish() {
-        core.onRecord(record(), peer.build(), nanos());
+        stateMachine.onRecord(record(), peer.build(), nanos());
     }
 
     private Optional<PullRequest> pull() {
         long sentMillis = millis;
-        return core.nextPull(nanos(), () -> millis - sentMillis);
+        return stateMachine.nextPull(nanos(), () -> millis - sentMillis);
     }
 
     private long pulledPosition() {
@@ -73,14 +73,14 @@ class PullLinkStateMachineTest {
 
     /** Returns the page that the core wants proposed after this answer. */
     private Optional<Page> answer(Page.Builder page) {
-        core.onPage(page.build(), nanos());
-        return core.nextMerge(nanos(), millis);
+        stateMachine.onPage(page.build(), nanos());
+        return stateMachine.nextMerge(nanos(), millis);
     }
 
     private void merge(long upTo) {
         peer.setPosition(upTo);
         publish();
-        core.onMerged();
+        stateMachine.onMerged();
     }
 
     private void rest() {
@@ -90,7 +90,7 @@ class PullLinkStateMachineTest {
     }
 
     private PeerLink link() {
-        return core.report(nanos()).read(0);
+        return stateMachine.status(nanos()).read(0);
     }
 
     @Test
@@ -168,7 +168,8 @@ class PullLinkStateMachineTest {
         merge(20);
 
         assertThat(link().hasBehindMillis()).isFalse();
-        assertThat(core.nextMerge(nanos(), millis).orElseThrow().getAfter()).isEqualTo(20);
+        assertThat(stateMachine.nextMerge(nanos(), millis).orElseThrow().getAfter())
+                .isEqualTo(20);
         assertThat(pulledPosition()).isEqualTo(30);
     }
 
@@ -178,7 +179,7 @@ class PullLinkStateMachineTest {
         assertThat(answer(page(10, 20, false))).isPresent();
         assertThat(pull()).isPresent();
 
-        core.onMergeFailed(SILENT, nanos());
+        stateMachine.onMergeFailed(SILENT, nanos());
 
         assertThat(answer(page(20, 30, true))).isEmpty();
         assertThat(link().hasBehindMillis()).isFalse();
@@ -191,13 +192,13 @@ class PullLinkStateMachineTest {
         assertThat(pull()).isPresent();
         Page page = answer(page(10, 20, true)).orElseThrow();
         for (int attempt = 0; attempt < 5; attempt++) {
-            core.onMergeFailed(
+            stateMachine.onMergeFailed(
                     LinkFailureClassifier.ofMerge(peer.build(), new KvException.Failed(KvError.TOO_MANY_REQUESTS)),
                     nanos());
-            assertThat(core.nextMerge(nanos(), millis)).isEmpty();
+            assertThat(stateMachine.nextMerge(nanos(), millis)).isEmpty();
             millis += 10;
             assertThat(pull()).isEmpty();
-            assertThat(core.nextMerge(nanos(), millis)).contains(page);
+            assertThat(stateMachine.nextMerge(nanos(), millis)).contains(page);
         }
 
         merge(20);
@@ -213,7 +214,7 @@ class PullLinkStateMachineTest {
         peer.setPosition(15);
         publish();
 
-        core.onMergeFailed(REFUSED, nanos());
+        stateMachine.onMergeFailed(REFUSED, nanos());
 
         assertThat(link().getProblem()).isEmpty();
         assertThat(pulledPosition()).isEqualTo(15);
@@ -248,7 +249,7 @@ class PullLinkStateMachineTest {
         Page.Builder page = page(10, 11, true).addRows(ahead);
         assertThat(pull()).isPresent();
         assertThat(answer(page)).isPresent();
-        core.onMergeFailed(REFUSED, nanos());
+        stateMachine.onMergeFailed(REFUSED, nanos());
         millis = 50;
 
         assertThat(pull()).isPresent();
@@ -278,7 +279,7 @@ class PullLinkStateMachineTest {
         for (; millis < 4_000; millis += 10) {
             if (pull().isPresent()) {
                 sentMillis.add(millis);
-                core.onPullFailed(REFUSED, nanos());
+                stateMachine.onPullFailed(REFUSED, nanos());
             }
         }
         assertThat(sentMillis).containsExactly(0L, 50L, 150L, 350L, 750L, 1_550L, 2_550L, 3_550L);
@@ -293,7 +294,7 @@ class PullLinkStateMachineTest {
     void lostCall_isNoProblemUntilThePeerHasBeenSilentForSeconds() {
         rest();
         assertThat(pull()).isPresent();
-        core.onPullFailed(SILENT, nanos());
+        stateMachine.onPullFailed(SILENT, nanos());
         assertThat(link().getConnected()).isTrue();
         assertThat(link().getProblem()).isEmpty();
 
@@ -310,7 +311,7 @@ class PullLinkStateMachineTest {
         for (; millis < 60_000; millis += 100) {
             if (pull().isPresent()) {
                 LinkFailure refusal = new LinkFailure(LinkFailure.Kind.REFUSED, millis / 10_000 + " s ahead");
-                core.onPullFailed(millis / 10_000 == 3 ? SILENT : refusal, nanos());
+                stateMachine.onPullFailed(millis / 10_000 == 3 ? SILENT : refusal, nanos());
             }
             health.nextLogLine(nanos()).ifPresent(line -> lines.add(line.text()));
         }

@@ -78,13 +78,13 @@ class SourceClientTest {
             source.isolate(cutOff);
             List<String> endpoints = new ArrayList<>(List.of(source.endpoint(cutOff), source.endpoint(leader)));
             try (SourceClient client = client(endpoints, SiteAccess.NONE)) {
-                assertThat(client.newest(TIMEOUT).get().revision()).isEqualTo(revision);
+                assertThat(client.head(TIMEOUT).get().revision()).isEqualTo(revision);
                 assertThat(client.endpointUrl()).isEqualTo(source.endpoint(leader));
                 source.heal();
                 source.kill(leader);
                 await().atMost(TIMEOUT)
                         .ignoreExceptions()
-                        .until(() -> client.newest(TIMEOUT).get().revision() == revision);
+                        .until(() -> client.head(TIMEOUT).get().revision() == revision);
                 assertThat(client.endpointUrl()).isEqualTo(source.endpoint(cutOff));
             }
         }
@@ -103,7 +103,7 @@ class SourceClientTest {
                 SourceClient slow = client(List.of(thin.endpoint()), SiteAccess.NONE);
                 SourceClient cut = client(List.of(breaking.endpoint()), SiteAccess.NONE)) {
             KVGrpc.newBlockingStub(source.channel(0)).put(putRequest(key, value));
-            slow.newest(TIMEOUT).get();
+            slow.head(TIMEOUT).get();
 
             var whole = slow.download(KVGrpc.getRangeMethod(), read, silence);
             var partial = cut.download(KVGrpc.getRangeMethod(), read, silence);
@@ -122,13 +122,13 @@ class SourceClientTest {
             SiteAccess access = new SiteAccess(
                     Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("reader"), Optional.of(password));
             try (SourceClient client = client(source.endpoints(), access)) {
-                assertThat(client.newest(TIMEOUT).get().revision()).isEqualTo(revision);
+                assertThat(client.head(TIMEOUT).get().revision()).isEqualTo(revision);
                 source.restart(0); // which ends all tokens
                 source.awaitReady(TIMEOUT);
-                assertThat(client.newest(TIMEOUT).get().revision()).isEqualTo(revision);
+                assertThat(client.head(TIMEOUT).get().revision()).isEqualTo(revision);
             }
             try (SourceClient client = client(source.endpoints(), SiteAccess.NONE)) {
-                assertThatThrownBy(() -> client.newest(TIMEOUT).get()).hasMessageContaining("user name is empty");
+                assertThatThrownBy(() -> client.head(TIMEOUT).get()).hasMessageContaining("user name is empty");
             }
         }
     }
@@ -157,10 +157,10 @@ class SourceClientTest {
             try (SourceClient client = client(endpoint, access)) {
                 await().atMost(TIMEOUT)
                         .ignoreExceptions()
-                        .until(() -> client.newest(TIMEOUT).get().revision() == 1);
+                        .until(() -> client.head(TIMEOUT).get().revision() == 1);
             }
             try (SourceClient client = client(endpoint, SiteAccess.NONE)) {
-                assertThatThrownBy(() -> client.newest(TIMEOUT).get()).hasMessageContaining("UNAVAILABLE");
+                assertThatThrownBy(() -> client.head(TIMEOUT).get()).hasMessageContaining("UNAVAILABLE");
             }
         }
     }

@@ -234,7 +234,7 @@ class LargeValuesTest {
         putTwiceAndLoseTheValues();
 
         assertThatThrownBy(() -> read(apart, all())).hasMessageContaining("a large value of revision 3 is missing");
-        assertThat(apart.database.damage().isFound()).isTrue();
+        assertThat(apart.database.corruptionMarker().isFound()).isTrue();
     }
 
     @Test

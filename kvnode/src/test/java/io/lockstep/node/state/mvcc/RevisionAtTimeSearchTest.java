@@ -65,7 +65,7 @@ final class RevisionAtTimeSearchTest {
     }
 
     private ClockRegressionIndex.Regressions falls(Runnable mayContinue) {
-        return writer.stamps().regressions(opened.database(), writer.revisions(), mayContinue);
+        return writer.regressionIndex().regressions(opened.database(), writer.revisions(), mayContinue);
     }
 
     private RevisionAtResponse find(long millis) {

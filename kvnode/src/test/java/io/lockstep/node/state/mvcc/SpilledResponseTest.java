@@ -75,11 +75,11 @@ class SpilledResponseTest {
 
     private RangeResponse written(RangeRequest request) throws IOException {
         ResponseSpillFile file = file();
-        try (SpilledResponse answer = ranges.write(request, HEADER, file);
-                InputStream bytes = Channels.newInputStream(answer)) {
+        try (SpilledResponse response = ranges.write(request, HEADER, file);
+                InputStream bytes = Channels.newInputStream(response)) {
             file.flush();
             byte[] read = bytes.readAllBytes();
-            assertThat(read).hasSize(answer.sizeBytes());
+            assertThat(read).hasSize(response.sizeBytes());
             return RangeResponse.parseFrom(read);
         }
     }
@@ -127,10 +127,10 @@ class SpilledResponseTest {
                 .setSortOrder(SortOrder.DESCEND)
                 .setLimit(3)
                 .build();
-        RowOffsetSorter places = new RowOffsetSorter(3);
+        RowOffsetSorter sorter = new RowOffsetSorter(3);
         long memory = 0;
         for (int i = 0; i < 100_000; i++) {
-            memory += places.add(i % 1000, i, i + 1);
+            memory += sorter.add(i % 1000, i, i + 1);
         }
         assertThat(memory).isLessThan(1 << 16);
         assertThat(written(newest)).isEqualTo(held(newest));
@@ -154,8 +154,8 @@ class SpilledResponseTest {
                 .build();
         TxnPlan plan = ReadOnlyTxn.plan(txn, opened.database(), revisions);
         ResponseSpillFile file = file();
-        try (SpilledResponse answer = ReadOnlyTxn.write(plan, HEADER, ranges, file);
-                InputStream bytes = Channels.newInputStream(answer)) {
+        try (SpilledResponse response = ReadOnlyTxn.write(plan, HEADER, ranges, file);
+                InputStream bytes = Channels.newInputStream(response)) {
             file.flush();
             assertThat(TxnResponse.parseFrom(bytes))
                     .isEqualTo(ReadOnlyTxn.execute(plan, ranges, ResponseMemoryBudget.ofMemory()).toBuilder()

@@ -50,7 +50,7 @@ public final class StoredKeys implements AutoCloseable {
                 new ClusterMetadata(1, List.of(), Set.of(), List.of(), SiteRecord.getDefaultInstance(), List.of()),
                 Permissions.NONE,
                 writer.counts(),
-                writer.stamps());
+                writer.regressionIndex());
     }
 
     @Override

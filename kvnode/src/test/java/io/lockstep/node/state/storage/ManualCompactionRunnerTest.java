@@ -14,7 +14,7 @@ import org.rocksdb.RocksDBException;
 class ManualCompactionRunnerTest {
     private final AtomicLong freeBytes = new AtomicLong(100 << 20);
     private final AtomicInteger checks = new AtomicInteger();
-    private final ManualCompactionRunner merges = new ManualCompactionRunner(() -> {
+    private final ManualCompactionRunner compactionRunner = new ManualCompactionRunner(() -> {
         checks.incrementAndGet();
         return freeBytes.get();
     });
@@ -39,22 +39,24 @@ class ManualCompactionRunnerTest {
 
     @Test
     void merge_thatWouldFillTheDisk_isCancelled_andASmallerOneIsNot() throws RocksDBException {
-        assertThat(merges.run(kSkip, writing(60 << 20))).as("had space").isFalse();
-        assertThat(merges.run(kSkip, writing(40 << 20))).isTrue();
+        assertThat(compactionRunner.run(kSkip, writing(60 << 20)))
+                .as("had space")
+                .isFalse();
+        assertThat(compactionRunner.run(kSkip, writing(40 << 20))).isTrue();
     }
 
     @Test
     void end_cancelsRunningAndLaterMerges() throws RocksDBException {
-        merges.run(kSkip, how -> {
-            merges.end();
+        compactionRunner.run(kSkip, how -> {
+            compactionRunner.end();
             await().until(how::canceled);
         });
-        merges.run(kSkip, how -> assertThat(how.canceled()).isTrue());
+        compactionRunner.run(kSkip, how -> assertThat(how.canceled()).isTrue());
     }
 
     @Test
     void failure_isPassedOn() {
-        assertThatThrownBy(() -> merges.run(kSkip, how -> {
+        assertThatThrownBy(() -> compactionRunner.run(kSkip, how -> {
                     throw new RocksDBException("broken");
                 }))
                 .hasMessage("broken");

@@ -39,7 +39,7 @@ final class RowPrefetcherTest {
             prefetcher.read(database, List.of());
             prefetcher.read(database, keys);
 
-            RowCache cache = database.recent();
+            RowCache cache = database.rowCache();
             for (ByteString key : keys) {
                 assertThat(cache.get(key.toByteArray(), cache.writes(), missed -> new byte[] {-1}))
                         .isEqualTo(key.equals(keys.get(0)) ? stored : null);

@@ -66,7 +66,8 @@ final class TombstoneRangesTest {
     }
 
     private @Nullable EmptyRange next(int number) {
-        return database.deleted().next(bytes(key(number)), database.recent().writes());
+        return database.tombstoneRanges()
+                .next(bytes(key(number)), database.rowCache().writes());
     }
 
     private static List<String> walk(RowReader reader, String from, @Nullable String to, int limit) {
@@ -168,7 +169,8 @@ final class TombstoneRangesTest {
         EmptyRange next = next(0);
         while (next != null && Arrays.compareUnsigned(next.from(), bytes(key(number))) < 0) {
             count++;
-            next = database.deleted().next(next.to(), database.recent().writes());
+            next = database.tombstoneRanges()
+                    .next(next.to(), database.rowCache().writes());
         }
         return count;
     }

@@ -41,7 +41,7 @@ public final class ChunkedJsonPrinter implements AutoCloseable {
         }
     }
 
-    private final SpilledResponse answer;
+    private final SpilledResponse response;
     private final boolean strict;
     private final CodedInputStream in;
     private final Deque<Level> levels = new ArrayDeque<>();
@@ -50,15 +50,15 @@ public final class ChunkedJsonPrinter implements AutoCloseable {
     /**
      * @param strict whether to apply {@link ExtensionFieldFilter}; in a long answer, only headers have extension fields
      */
-    public ChunkedJsonPrinter(SpilledResponse answer, Message prototype, boolean strict) {
+    public ChunkedJsonPrinter(SpilledResponse response, Message prototype, boolean strict) {
         this.strict = strict;
-        this.answer = answer;
-        this.in = CodedInputStream.newInstance(Channels.newInputStream(answer), SHORT_BYTES);
+        this.response = response;
+        this.in = CodedInputStream.newInstance(Channels.newInputStream(response), SHORT_BYTES);
         levels.push(new Level(prototype, 0));
     }
 
     int sizeBytes() {
-        return answer.sizeBytes();
+        return response.sizeBytes();
     }
 
     /** Returns the next piece, or null at the end. */
@@ -149,6 +149,6 @@ public final class ChunkedJsonPrinter implements AutoCloseable {
     /** Deletes the answer's file. */
     @Override
     public void close() {
-        answer.close();
+        response.close();
     }
 }

@@ -60,16 +60,16 @@ final class JsonRequestParser {
      * @throws GatewayJson.Unreadable with the position in the JSON and what was expected, but never what was found
      */
     static void merge(ByteString body, Message.Builder request) {
-        JsonRequestParser reader =
+        JsonRequestParser parser =
                 new JsonRequestParser(new JsonReader(new InputStreamReader(body.newInput(), StandardCharsets.UTF_8)));
         try {
-            if (!reader.isEmpty()) {
-                reader.message(request, 0);
+            if (!parser.isEmpty()) {
+                parser.message(request, 0);
             }
         } catch (Misfit e) {
-            throw unreadable(request, reader.describe(e));
+            throw unreadable(request, parser.describe(e));
         } catch (IOException | IllegalStateException e) {
-            throw unreadable(request, "it is malformed" + reader.position());
+            throw unreadable(request, "it is malformed" + parser.position());
         }
     }
 

@@ -24,15 +24,18 @@ public final class GatewayRoutes implements HttpEndpoint {
     private final Map<String, HttpEndpoint> byPath = new HashMap<>();
     private final Map<String, StreamingJsonGateway<?, ?>> streamsByPath = new HashMap<>();
 
-    public GatewayRoutes(RpcMethodTable table, AdmissionComponents intake, Executor pool, boolean strictJson) {
+    public GatewayRoutes(RpcMethodTable table, AdmissionComponents components, Executor pool, boolean strictJson) {
         for (ServiceDescriptor service : table.services()) {
             for (MethodDescriptor<?, ?> generated : service.getMethods()) {
                 StreamRpc<?, ?> stream = table.findStream(generated.getFullMethodName());
                 UnaryRpc<?, ?> unary = table.find(generated.getFullMethodName());
                 if (stream != null) {
-                    route(stream, new StreamingJsonGateway<>(stream, generated, intake, strictJson), streamsByPath);
+                    route(stream, new StreamingJsonGateway<>(stream, generated, components, strictJson), streamsByPath);
                 } else if (unary != null) {
-                    route(unary, new UnaryJsonGateway<>(unary, generated, intake, pool, strictJson)::answer, byPath);
+                    route(
+                            unary,
+                            new UnaryJsonGateway<>(unary, generated, components, pool, strictJson)::answer,
+                            byPath);
                 }
             }
         }
@@ -55,15 +58,15 @@ public final class GatewayRoutes implements HttpEndpoint {
 
     @Override
     public CompletableFuture<HttpEndpointResponse> answer(BufferedHttpRequest request, RpcCall call) {
-        @Nullable HttpEndpoint page = byPath.get(request.path());
-        if (page == null && streamsByPath.containsKey(request.path())) {
+        @Nullable HttpEndpoint endpoint = byPath.get(request.path());
+        if (endpoint == null && streamsByPath.containsKey(request.path())) {
             return CompletableFuture.completedFuture(GatewayErrors.onlyPost());
         }
-        if (page == null) {
+        if (endpoint == null) {
             return CompletableFuture.completedFuture(GatewayErrors.notFound());
         }
         return request.method().equals(HttpMethod.POST)
-                ? page.answer(request, call)
+                ? endpoint.answer(request, call)
                 : CompletableFuture.completedFuture(GatewayErrors.onlyPost());
     }
 }

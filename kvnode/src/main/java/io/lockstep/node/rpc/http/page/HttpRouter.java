@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** Routes each HTTP request to the endpoint for its path. */
 public final class HttpRouter implements HttpEndpoint {
     private final GatewayRoutes gateway;
-    private final Map<String, HttpEndpoint> pages;
+    private final Map<String, HttpEndpoint> endpoints;
     private final HttpEndpoint logLevel;
 
     public HttpRouter(NodeServices services, GatewayRoutes gateway, Executor pool) {
@@ -25,21 +25,21 @@ public final class HttpRouter implements HttpEndpoint {
         String version = version();
         logLevel = new LogLevelEndpoint(services);
         SiteRoleEndpoints role = new SiteRoleEndpoints(services);
-        pages = new HashMap<>();
-        pages.put("/health", health::health);
-        pages.put("/livez", health::live);
-        pages.put("/livez/serializable_read", (in, call) -> health.single("serializable_read", in, call));
-        pages.put("/readyz", health::ready);
+        endpoints = new HashMap<>();
+        endpoints.put("/health", health::health);
+        endpoints.put("/livez", health::live);
+        endpoints.put("/livez/serializable_read", (in, call) -> health.single("serializable_read", in, call));
+        endpoints.put("/readyz", health::ready);
         for (String check : HealthEndpoints.READY) {
-            pages.put("/readyz/" + check, (in, call) -> health.single(check, in, call));
+            endpoints.put("/readyz/" + check, (in, call) -> health.single(check, in, call));
         }
-        pages.put("/site/leader", role::leader);
-        pages.put("/site/standby", role::standby);
-        pages.put(
+        endpoints.put("/site/leader", role::leader);
+        endpoints.put("/site/standby", role::standby);
+        endpoints.put(
                 "/version",
                 (in, call) ->
                         CompletableFuture.completedFuture(HttpEndpointResponse.json(HttpResponseStatus.OK, version)));
-        pages.put("/metrics", new MetricsEndpoint(services.metrics(), pool));
+        endpoints.put("/metrics", new MetricsEndpoint(services.metrics(), pool));
     }
 
     /**
@@ -55,7 +55,7 @@ public final class HttpRouter implements HttpEndpoint {
 
     /** Returns all paths but those of the gateway. */
     List<String> paths() {
-        return Stream.concat(pages.keySet().stream(), Stream.of(LogLevelEndpoint.PATH))
+        return Stream.concat(endpoints.keySet().stream(), Stream.of(LogLevelEndpoint.PATH))
                 .toList();
     }
 
@@ -75,14 +75,14 @@ public final class HttpRouter implements HttpEndpoint {
         if (request.path().equals(LogLevelEndpoint.PATH)) {
             return logLevel.answer(request, call);
         }
-        HttpEndpoint page = pages.get(request.path());
-        if (page == null) {
+        HttpEndpoint endpoint = endpoints.get(request.path());
+        if (endpoint == null) {
             return CompletableFuture.completedFuture(HttpEndpointResponse.notFound());
         }
         boolean allowed =
                 request.method().equals(HttpMethod.GET) || request.path().equals("/metrics");
         return allowed
-                ? page.answer(request, call)
+                ? endpoint.answer(request, call)
                 : CompletableFuture.completedFuture(HttpEndpointResponse.only(HttpMethod.GET));
     }
 }

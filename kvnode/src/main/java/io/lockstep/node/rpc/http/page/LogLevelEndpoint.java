@@ -30,12 +30,12 @@ final class LogLevelEndpoint implements HttpEndpoint {
 
     private final Authorization authorization;
     private final SecurityEventReporter events;
-    private final MemberMaintenance care;
+    private final MemberMaintenance maintenance;
 
     LogLevelEndpoint(NodeServices services) {
         this.authorization = new Authorization(services);
         this.events = new SecurityEventReporter(services);
-        this.care = services.care();
+        this.maintenance = services.maintenance();
     }
 
     @Override
@@ -62,7 +62,7 @@ final class LogLevelEndpoint implements HttpEndpoint {
         }
         events.onLocalChange(call, "log level " + ShellQuoting.of(level));
         try {
-            care.setLogLevel(level);
+            maintenance.setLogLevel(level);
         } catch (IllegalArgumentException e) {
             return refusal(Status.INVALID_ARGUMENT, e.getMessage());
         } catch (UnsupportedOperationException e) {

@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
 public final class StreamingJsonGateway<Q extends Message, R extends Message> {
     private final StreamRpc<Q, R> rpc;
     private final Message requestPrototype;
-    private final AdmissionComponents intake;
+    private final AdmissionComponents components;
     private final RpcMetrics.ForMethod metrics;
     private final OpenStreamTracker openStreams;
     private final boolean strictJson;
 
     StreamingJsonGateway(
-            StreamRpc<Q, R> rpc, MethodDescriptor<?, ?> generated, AdmissionComponents intake, boolean strictJson) {
+            StreamRpc<Q, R> rpc, MethodDescriptor<?, ?> generated, AdmissionComponents components, boolean strictJson) {
         this.strictJson = strictJson;
         this.rpc = rpc;
         this.requestPrototype = GatewayJson.prototype(generated.getRequestMarshaller());
-        this.intake = intake;
-        this.metrics = intake.metrics().of(rpc.method());
-        this.openStreams = intake.openStreams();
+        this.components = components;
+        this.metrics = components.metrics().of(rpc.method());
+        this.openStreams = components.openStreams();
     }
 
     /** An open stream, with the listener that handles its events. */
@@ -54,13 +54,13 @@ public final class StreamingJsonGateway<Q extends Message, R extends Message> {
         boolean needsLeader;
         try {
             Metadata metadata = GatewayJson.metadata(headers);
-            intake.admission().open(rpc.method().getFullMethodName(), metadata, opened);
-            needsLeader = intake.admission().needsLeader(metadata);
+            components.admission().open(rpc.method().getFullMethodName(), metadata, opened);
+            needsLeader = components.admission().needsLeader(metadata);
         } catch (RuntimeException e) {
             refuse(outlet, e);
             return null;
         }
-        StreamCall<R> call = new StreamCall<>(outlet, rpc, metrics, opened, needsLeader, intake.limitNanos());
+        StreamCall<R> call = new StreamCall<>(outlet, rpc, metrics, opened, needsLeader, components.limitNanos());
         // Over HTTP, the first request has already arrived when the stream opens.
         call.asked();
         if (!openStreams.begin(call)) {
@@ -87,7 +87,7 @@ public final class StreamingJsonGateway<Q extends Message, R extends Message> {
     }
 
     public Q parse(ByteString json) {
-        return GatewayJson.parse(json, requestPrototype, intake.limits().maxMessageBytes());
+        return GatewayJson.parse(json, requestPrototype, components.limits().maxMessageBytes());
     }
 
     public OpenStreamTracker openStreams() {

@@ -37,7 +37,7 @@ final class UnaryJsonGateway<Q extends Message, R> {
     private final UnaryRpc<Q, R> rpc;
     private final Message requestPrototype;
     private final Message responsePrototype;
-    private final AdmissionComponents intake;
+    private final AdmissionComponents components;
     private final RpcMetrics.ForMethod metrics;
     private final OpenCallLimiter openCalls;
     private final Executor pool;
@@ -47,15 +47,15 @@ final class UnaryJsonGateway<Q extends Message, R> {
     UnaryJsonGateway(
             UnaryRpc<Q, R> rpc,
             MethodDescriptor<?, ?> generated,
-            AdmissionComponents intake,
+            AdmissionComponents components,
             Executor pool,
             boolean strictJson) {
         this.rpc = rpc;
         this.requestPrototype = GatewayJson.prototype(generated.getRequestMarshaller());
         this.responsePrototype = GatewayJson.prototype(generated.getResponseMarshaller());
-        this.intake = intake;
-        this.metrics = intake.metrics().of(rpc.method());
-        this.openCalls = intake.openCalls();
+        this.components = components;
+        this.metrics = components.metrics().of(rpc.method());
+        this.openCalls = components.openCalls();
         this.pool = pool;
         this.strictJson = strictJson;
     }
@@ -72,7 +72,7 @@ final class UnaryJsonGateway<Q extends Message, R> {
         if (onEnd == null) {
             return CompletableFuture.completedFuture(failure(new KvException.Failed(KvError.TOO_MANY_REQUESTS), false));
         }
-        return served(http, metadata, call).whenComplete((answer, failure) -> {
+        return served(http, metadata, call).whenComplete((response, failure) -> {
             metrics.took(call);
             onEnd.run();
         });
@@ -86,7 +86,7 @@ final class UnaryJsonGateway<Q extends Message, R> {
                     if (rpc.mayAnswerInPieces()) {
                         call.enableChunkedResponse();
                     }
-                    intake.admission().check(request, metadata, call);
+                    components.admission().check(request, metadata, call);
                     boolean strict = strictJson
                             && !ExtensionFieldFilter.areUsedBy(http.headers())
                             && !ExtensionFieldFilter.areUsedBy(request);
@@ -117,7 +117,7 @@ final class UnaryJsonGateway<Q extends Message, R> {
     }
 
     private Q parse(ByteString body) {
-        return GatewayJson.parse(body, requestPrototype, intake.limits().maxMessageBytes());
+        return GatewayJson.parse(body, requestPrototype, components.limits().maxMessageBytes());
     }
 
     private HttpEndpointResponse success(R response, RpcCall call, boolean strict) {
