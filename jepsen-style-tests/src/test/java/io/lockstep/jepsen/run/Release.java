@@ -83,7 +83,7 @@ enum Release {
 
     /** For nodes in this JVM: see {@link ReleasedNode}. The caller closes them after the last node. */
     URLClassLoader classes() throws IOException {
-        return new URLClassLoader("release " + version, urls(classPath()), ClassLoader.getPlatformClassLoader());
+        return new ReleaseClassLoader(this, classPath());
     }
 
     static URL[] urls(String classPath) throws IOException {

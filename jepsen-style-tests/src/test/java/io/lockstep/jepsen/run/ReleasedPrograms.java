@@ -47,8 +47,7 @@ final class ReleasedPrograms implements AutoCloseable {
             sources.addAll(javaFiles(WRITTEN.resolve(earlier.version)));
         }
         Path programs = compile(sources, released, folder.resolve("programs"));
-        withItsClient = new URLClassLoader(
-                Release.urls(programs + File.pathSeparator + released), ClassLoader.getPlatformClassLoader());
+        withItsClient = new ReleaseClassLoader(release, programs + File.pathSeparator + released);
         withTodaysClient = new URLClassLoader(new URL[] {programs.toUri().toURL()}, new TodayWithoutExamples());
     }
 
