@@ -12,6 +12,8 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -137,7 +139,7 @@ public final class S3Server implements AutoCloseable {
     }
 
     /** Until it is closed. These credentials are the first that a store looks for, so it searches nowhere else. */
-    S3Server trustedByThisJvm() {
+    S3Server trustedByThisJvm() throws GeneralSecurityException {
         Map.of(
                         "aws.accessKeyId",
                         KEY_ID,
@@ -151,6 +153,8 @@ public final class S3Server implements AutoCloseable {
                     properties.add(name);
                     System.setProperty(name, value);
                 });
+        // While one thread loads another trust store, the JDK gives other threads the previous one.
+        TrustManagerFactory.getInstance("PKIX").init((KeyStore) null);
         return this;
     }
 
