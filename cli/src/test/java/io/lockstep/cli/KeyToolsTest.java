@@ -300,7 +300,8 @@ final class KeyToolsTest {
     }
 
     @Test
-    void history_withARevisionTooLargeForAWatch_failsAndSaysWhereToContinue() {
+    void historyAndReplay_revisionTooLargeForAWatch_doNotTakeItForCompacted() {
+        long first = put("huge/a", "v");
         String longKey = "huge/" + "k".repeat(90_000);
         for (int i = 0; i < 800; i++) {
             put(longKey + i, "");
@@ -314,6 +315,11 @@ final class KeyToolsTest {
                 .contains("the history is incomplete", "start at revision " + (deletion + 1));
         assertThat(out(kv.run("history", "huge/", "--prefix", "--since", "" + (deletion + 1))))
                 .contains("huge/later");
+
+        String creation = "{\"revision\":%d,\"type\":\"PUT\",\"key\":\"huge/%s\",\"value\":\"v\"}\n";
+        String lost = creation.formatted(first, "a") + creation.formatted(first + 1, "z");
+        assertThat(kv.runWithInput(lost, "site", "replay", "-").out())
+                .endsWith("1 written, 0 already there, 0 skipped, 1 in conflict\n");
     }
 
     @Test

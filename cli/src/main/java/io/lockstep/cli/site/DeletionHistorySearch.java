@@ -38,9 +38,7 @@ final class DeletionHistorySearch {
             long newest = InterruptibleWait.await(site.raw().range(GetOptions.DEFAULT.toRequest(sorted.get(0))))
                     .getHeader()
                     .getRevision();
-            if (first <= newest) {
-                search(sorted, first, newest);
-            }
+            search(sorted, first, newest);
         }
     }
 
@@ -54,12 +52,15 @@ final class DeletionHistorySearch {
     }
 
     private void search(List<ByteString> keys, long first, long newest) {
+        if (first > newest) {
+            return;
+        }
         WatchResponse end = read(keys, first, newest);
-        if (end.getCompactRevision() > first) {
+        if (end.getCompactRevision() > first && (end.getCancelReason().isEmpty() || keys.size() == 1)) {
             compactRevision = Math.max(compactRevision, end.getCompactRevision());
             search(keys, end.getCompactRevision(), newest);
         } else if (end.getCanceled() && keys.size() > 1) {
-            // The user may lack the permission for a key between these.
+            // The user may lack the permission for a key between these, or one revision has too many of them.
             search(keys.subList(0, keys.size() / 2), first, newest);
             search(keys.subList(keys.size() / 2, keys.size()), first, newest);
         } else if (end.getCanceled()) {
@@ -74,6 +75,7 @@ final class DeletionHistorySearch {
                 .setKey(keys.get(0))
                 .setRangeEnd(keys.get(keys.size() - 1).concat(PagedKeyReader.ZERO))
                 .setStartRevision(first)
+                .setWithStamps(true) // so that the site tells a large revision from a compacted one
                 .addFilters(WatchCreateRequest.FilterType.NOPUT)
                 .build();
         try (HistoryWatch history = new HistoryWatch(site, request)) {

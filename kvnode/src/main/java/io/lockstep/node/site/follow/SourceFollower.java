@@ -201,8 +201,9 @@ public final class SourceFollower implements AutoCloseable {
             copyNext = true;
         } else if (why instanceof End.TooFarBehind behind) {
             LOG.info(
-                    "the source has compacted its history up to revision {}, so this site copies its keys",
+                    "the source's changes before revision {} are compacted or too large, so this site copies its keys",
                     behind.compactRevision());
+            clearStall();
             copyNext = true;
         } else if (why instanceof End.TooLarge large) {
             LOG.info(
