@@ -86,6 +86,7 @@ final class FallbackCheckpoint implements SpillGuard {
         Path target = directory.nextDatabase();
         checkpoint = target;
         database.checkpoint(target);
+        database.corruptionMarker().copyTo(target);
         directory.sync();
         directory.makeCurrent(target);
     }

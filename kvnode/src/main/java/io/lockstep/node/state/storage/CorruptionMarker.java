@@ -15,16 +15,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class CorruptionMarker {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionMarker.class);
+    private static final String FILE_NAME = "DAMAGED";
 
     private final Path directory;
-    private final Path markerFile;
+
     /** Set by any thread that reads the database; read by the watchdog and the threads that report health. */
     private final AtomicBoolean found = new AtomicBoolean();
 
     /** The database must not be open yet. */
     CorruptionMarker(Path directory) {
         this.directory = directory;
-        this.markerFile = directory.resolve("DAMAGED");
+        Path markerFile = directory.resolve(FILE_NAME);
         try {
             if (Files.exists(markerFile)) {
                 SstVerifier.verify(directory);
@@ -57,12 +58,24 @@ public final class CorruptionMarker {
                     "the state in {} is damaged: {}; replace this member (docs/operate/recovery.md)",
                     directory,
                     evidence.getMessage());
-            try {
-                Files.write(markerFile, new byte[0]);
-                PosixFiles.syncName(markerFile);
-            } catch (IOException e) {
-                LOG.warn("{} can't be written, so a restart forgets the damage", markerFile, e);
-            }
+            mark(directory);
+        }
+    }
+
+    /** Marks a checkpoint of this database, if the damage is known. */
+    public void copyTo(Path checkpoint) {
+        if (isFound()) {
+            mark(checkpoint);
+        }
+    }
+
+    private static void mark(Path database) {
+        Path markerFile = database.resolve(FILE_NAME);
+        try {
+            Files.write(markerFile, new byte[0]);
+            PosixFiles.syncName(markerFile);
+        } catch (IOException e) {
+            LOG.warn("{} can't be written, so a restart forgets the damage", markerFile, e);
         }
     }
 }
