@@ -61,8 +61,9 @@ final class LauncherMemoryTest {
         write("proc/meminfo", "MemTotal:  " + mebibytes * 1024 + " kB");
     }
 
-    private void run(String program, String word) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(home + "/bin/" + program, word).redirectErrorStream(true);
+    private void run(String program, String... words) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(home + "/bin/" + program).redirectErrorStream(true);
+        builder.command().addAll(List.of(words));
         builder.environment().clear();
         builder.environment().putAll(variables);
         String output = new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -144,6 +145,15 @@ final class LauncherMemoryTest {
         run("kv", "node");
 
         assertThat(settings).containsEntry("limitMiB", "512");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"512, 1", "1536, 4"})
+    void backup_onlyNextToASmallMember_savesTheOptimisingCompiler(int limit, String level) throws Exception {
+        machine(limit);
+        run("kv", "snapshot", "save");
+
+        assertThat(settings).containsEntry("TieredStopAtLevel", level);
     }
 
     @ParameterizedTest
