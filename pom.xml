@@ -84,7 +84,9 @@
     <module.name>lockstep.internal</module.name>
 
     <!-- What "mvn test" leaves out, by JUnit tags. The profiles "clusters", "full" and "soak" add it again. -->
-    <excludedGroups>cluster,timing,slow,tools,full,soak,${without.checks},${without.histories}</excludedGroups>
+    <tags.left.out>cluster,core,timing,slow,tools,full,soak,${without.checks},${without.histories}</tags.left.out>
+    <!-- What the user leaves out as well. -->
+    <excludedGroups>nothing</excludedGroups>
     <without.checks>checks</without.checks>
     <without.histories>published</without.histories>
     <!-- "mvn verify" adds the tests with the tag "core" in this phase. Those profiles run them with all others instead. -->
@@ -325,6 +327,7 @@
                  side, each in one of so many JVMs. -->
             <forkCount>${tests.at.once}</forkCount>
             <reuseForks>true</reuseForks>
+            <excludedGroups>${tags.left.out},${excludedGroups}</excludedGroups>
             <!-- Test JVMs live too short for the second compiler or a concurrent collector to pay, or for collections that only
                  make space for classes. Huge pages save page faults; only Linux knows the option. -->
             <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=${project.build.directory}/tmp ${lockstep.jvm.flags}</argLine>
@@ -356,7 +359,7 @@
               </goals>
               <configuration>
                 <groups>core</groups>
-                <excludedGroups>full,soak</excludedGroups>
+                <excludedGroups>full,soak,${excludedGroups}</excludedGroups>
               </configuration>
             </execution>
           </executions>
@@ -581,11 +584,16 @@
 
   <profiles>
     <!-- Adds all tests that need only a JDK and Maven: those that start servers or need real timing, and those of the benchmarks and
-         of the fault tests' checkers. -->
+         of the fault tests' checkers. -Dgroups activates it, so that it chooses among all of these. -->
     <profile>
       <id>clusters</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
       <properties>
-        <excludedGroups>full,soak,${without.histories}</excludedGroups>
+        <tags.left.out>full,soak,${without.histories}</tags.left.out>
         <core.tests.phase>none</core.tests.phase>
         <seeds.percent>100</seeds.percent>
       </properties>
@@ -600,7 +608,7 @@
         </property>
       </activation>
       <properties>
-        <excludedGroups>soak,${without.histories}</excludedGroups>
+        <tags.left.out>soak,${without.histories}</tags.left.out>
         <core.tests.phase>none</core.tests.phase>
         <seeds.percent>100</seeds.percent>
       </properties>
@@ -610,7 +618,7 @@
       <id>soak</id>
       <properties>
         <lockstep.soak>true</lockstep.soak>
-        <excludedGroups>${without.histories}</excludedGroups>
+        <tags.left.out>${without.histories}</tags.left.out>
         <core.tests.phase>none</core.tests.phase>
         <seeds.percent>100</seeds.percent>
       </properties>
