@@ -134,7 +134,8 @@ public final class Cluster implements AutoCloseable {
             MemberProcess.Program program = new MemberProcess.Program(
                     injectors.commandPrefix(node, network.commandPrefix(node)),
                     spec.kind().command(launch(address, disk, false)),
-                    injectors.environment(address.name()));
+                    injectors.environment(address.name()),
+                    injectors.cpuLimitOrNull(node));
             members.add(new MemberProcess(address, program, spec.logFolder().resolve(address.name() + ".log"), disk));
         }
         for (MemberProcess member : members) {
@@ -360,9 +361,9 @@ public final class Cluster implements AutoCloseable {
         return member(node).isAlive();
     }
 
-    /** Whether a node's process is stopped (SIGSTOP). */
+    /** Whether a node's process is stopped (SIGSTOP), other than by its CPU limit. */
     public boolean isStopped(int node) {
-        return member(node).isStopped();
+        return member(node).isPaused();
     }
 
     /** Returns the id of a node's current process, or 0 if the node is down. */

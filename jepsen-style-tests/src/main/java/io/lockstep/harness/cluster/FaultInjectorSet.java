@@ -10,6 +10,7 @@ import io.lockstep.harness.network.PacketFaultInjector;
 import io.lockstep.harness.network.PeerTraffic;
 import io.lockstep.harness.network.SlowLinkInjector;
 import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.CpuLimitInjector;
 import io.lockstep.harness.process.PreloadLibrary;
 import io.lockstep.harness.process.RequiredProgram;
 import io.lockstep.harness.process.RunResources;
@@ -32,6 +33,7 @@ public final class FaultInjectorSet {
     private @Nullable SlowSyncInjector slowSyncs;
     private @Nullable SlowLinkInjector slowLinks;
     private @Nullable PeerTraffic traffic;
+    private @Nullable List<CpuLimitInjector> cpuLimits;
 
     FaultInjectorSet(Set<ClusterFeature> features, RunResources run) {
         this.features = features;
@@ -51,6 +53,7 @@ public final class FaultInjectorSet {
             traffic = new PeerTraffic(run, nodes);
         }
         slowSyncs = features.contains(ClusterFeature.SLOW_SYNCS) ? new SlowSyncInjector(run.path(), nodes) : null;
+        cpuLimits = features.contains(ClusterFeature.CPU_LIMITS) ? CpuLimitInjector.install(run.path(), nodes) : null;
         clocks = features.contains(ClusterFeature.CLOCKS) ? new ClockFaultInjector(run.path()) : null;
         fsyncFaults = features.contains(ClusterFeature.SYNCS) ? new FsyncFaultInjector(run.path()) : null;
     }
@@ -132,6 +135,15 @@ public final class FaultInjectorSet {
 
     public PeerTraffic traffic() {
         return installed(traffic, ClusterFeature.SLOW_LINKS);
+    }
+
+    public CpuLimitInjector cpuLimit(int node) {
+        return installed(cpuLimitOrNull(node), ClusterFeature.CPU_LIMITS);
+    }
+
+    @Nullable
+    CpuLimitInjector cpuLimitOrNull(int node) {
+        return cpuLimits == null ? null : cpuLimits.get(node - 1);
     }
 
     static <T> T installed(@Nullable T part, ClusterFeature needed) {

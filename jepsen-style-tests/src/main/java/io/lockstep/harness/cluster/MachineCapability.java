@@ -8,6 +8,7 @@ import io.lockstep.harness.network.PartitionableNetwork;
 import io.lockstep.harness.network.PeerTraffic;
 import io.lockstep.harness.network.SlowLinkInjector;
 import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.CpuLimitInjector;
 import io.lockstep.harness.process.PreloadLibrary;
 import io.lockstep.harness.process.RequiredProgram;
 import io.lockstep.harness.process.RunResources;
@@ -32,8 +33,9 @@ public record MachineCapability(String name, boolean present, String detail) {
     public static final String LINKS = "bad links";
     public static final String SLOW_LINKS = "slow links";
     public static final String SLOW_SYNCS = "slow syncs";
+    public static final String CPU_LIMITS = "CPU limits";
 
-    /** Tries out partitions, packet faults, slow links and syncs, disk faults and clock faults, which takes a few seconds. */
+    /** Tries out partitions, packet faults, slow links and syncs, CPU limits, disk faults and clock faults, which takes a few seconds. */
     public static List<MachineCapability> probe() {
         List<MachineCapability> found = new ArrayList<>();
         for (RequiredProgram tool : RequiredProgram.of(EnumSet.complementOf(EnumSet.of(ClusterFeature.RELAYS)))) {
@@ -51,6 +53,7 @@ public record MachineCapability(String name, boolean present, String detail) {
             found.add(attempt(HOSTS, () -> probeHosts(run)));
             found.add(attempt(SLOW_LINKS, () -> probeSlowLinks(run)));
             found.add(attempt(SLOW_SYNCS, () -> probeSlowSyncs(run)));
+            found.add(attempt(CPU_LIMITS, () -> probeCpuLimits(run)));
             found.add(attempt(LINKS, () -> probeLinks(run)));
             found.add(attempt(DISKS, () -> probeDisks(run)));
             found.add(attempt(CLOCKS, () -> probeClocks(run)));
@@ -117,6 +120,15 @@ public record MachineCapability(String name, boolean present, String detail) {
         command.addAll(List.of("sync", run.path().toString()));
         Shell.Result result = Shell.attempt(command.toArray(String[]::new));
         return result.ok() ? syncs.restore(1) : "a delayed sync failed: " + result.output();
+    }
+
+    private static String probeCpuLimits(RunResources run) throws IOException {
+        RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.RELAYS, ClusterFeature.CPU_LIMITS)));
+        List<String> command =
+                new ArrayList<>(CpuLimitInjector.install(run.path(), 1).get(0).commandPrefix());
+        command.add("true");
+        Shell.Result result = Shell.attempt(command.toArray(String[]::new));
+        return result.ok() ? "" : "a supervised command failed: " + result.output();
     }
 
     /** Tries to shift the wall clock of a process that keeps reading it. */

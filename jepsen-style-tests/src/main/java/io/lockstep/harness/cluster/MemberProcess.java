@@ -1,6 +1,7 @@
 package io.lockstep.harness.cluster;
 
 import io.lockstep.harness.disk.NodeDisk;
+import io.lockstep.harness.process.CpuLimitInjector;
 import io.lockstep.harness.process.ProcessUsage;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.harness.process.Shell;
@@ -31,6 +32,7 @@ final class MemberProcess {
     private final ServerKind.Address address;
     private final List<String> hostPrefix;
     private final Map<String, String> environment;
+    private final @Nullable CpuLimitInjector cpuLimit;
     private final Path log;
     final NodeDisk disk;
 
@@ -47,7 +49,11 @@ final class MemberProcess {
      * @param hostPrefix the prefix that runs a command on the member's host
      * @param environment variables to add to this JVM's environment
      */
-    record Program(List<String> hostPrefix, List<String> command, Map<String, String> environment) {
+    record Program(
+            List<String> hostPrefix,
+            List<String> command,
+            Map<String, String> environment,
+            @Nullable CpuLimitInjector cpuLimit) {
         Program {
             hostPrefix = List.copyOf(hostPrefix);
             command = List.copyOf(command);
@@ -60,6 +66,7 @@ final class MemberProcess {
         this.hostPrefix = program.hostPrefix();
         this.command = program.command();
         this.environment = program.environment();
+        this.cpuLimit = program.cpuLimit();
         this.log = log;
         this.disk = disk;
     }
@@ -91,6 +98,9 @@ final class MemberProcess {
         }
         recordUnexpectedExit();
         List<String> full = new ArrayList<>(hostPrefix);
+        if (cpuLimit != null) {
+            full.addAll(cpuLimit.commandPrefix());
+        }
         full.addAll(commandWith(settings));
         ProcessBuilder builder = ServerProcess.withoutUserSettings(Shell.process(full));
         builder.environment().remove("JAVA_TOOL_OPTIONS");
@@ -195,12 +205,19 @@ final class MemberProcess {
 
     /** Sends SIGSTOP, and waits until the kernel shows the process as stopped. */
     synchronized boolean pause() {
-        return server != null && server.signal("STOP") && awaitStopped(true);
+        return setPaused(true);
     }
 
     /** Sends SIGCONT, and waits until the process runs. */
     synchronized boolean resume() {
-        return server != null && server.signal("CONT") && awaitStopped(false);
+        return setPaused(false);
+    }
+
+    private boolean setPaused(boolean paused) {
+        if (cpuLimit != null) {
+            cpuLimit.setPaused(paused);
+        }
+        return server != null && server.signal(paused ? "STOP" : "CONT") && awaitStopped(paused);
     }
 
     /** Returns the ids of the process and its descendants. */
@@ -210,6 +227,10 @@ final class MemberProcess {
 
     private boolean awaitStopped(boolean stopped) {
         return Wait.until(SIGNAL_EFFECT, 5, () -> isStopped() == stopped);
+    }
+
+    boolean isPaused() {
+        return (cpuLimit == null || !cpuLimit.isThrottled()) && isStopped();
     }
 
     boolean isStopped() {

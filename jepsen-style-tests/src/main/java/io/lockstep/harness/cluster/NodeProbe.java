@@ -39,13 +39,13 @@ public final class NodeProbe implements AutoCloseable {
         return acknowledgesWrite(0, TIMEOUT);
     }
 
-    /** Sends a write that goes through the Raft log but changes nothing, because its condition never holds. */
-    boolean acknowledgesWrite(int valueBytes, Duration timeout) {
+    /** Returns a write that goes through the Raft log but changes nothing, because its condition never holds. */
+    static TxnRequest writeWithoutEffect(int valueBytes) {
         byte[] incompressible = new byte[valueBytes];
         ThreadLocalRandom.current().nextBytes(incompressible);
         PutRequest.Builder put =
                 PutRequest.newBuilder().setKey(UNUSED_KEY).setValue(ByteString.copyFrom(incompressible));
-        TxnRequest write = TxnRequest.newBuilder()
+        return TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
                         .setKey(UNUSED_KEY)
                         .setResult(Compare.CompareResult.LESS)
@@ -53,6 +53,10 @@ public final class NodeProbe implements AutoCloseable {
                         .setVersion(0))
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put))
                 .build();
+    }
+
+    boolean acknowledgesWrite(int valueBytes, Duration timeout) {
+        TxnRequest write = writeWithoutEffect(valueBytes);
         return call(
                         timeout,
                         deadline -> KVGrpc.newBlockingStub(channel)

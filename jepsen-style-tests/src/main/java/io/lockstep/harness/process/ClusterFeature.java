@@ -16,6 +16,8 @@ public enum ClusterFeature {
     SLOW_SYNCS,
     /** Links between members can be far or thin, single connections can be dropped, and the bytes are counted. */
     SLOW_LINKS,
+    /** The CPU time of any server can be limited. */
+    CPU_LIMITS,
     /** Members share the loopback and talk through TCP relays. This works without network namespaces. */
     RELAYS,
     /** A second cluster follows the first one as its standby. */
