@@ -151,6 +151,12 @@ public enum FaultKind {
     DROPPED_CONNECTION(Group.SLOW, FaultTarget.FOLLOWER, true, SlowFaults::dropped),
     DROPPED_ELECTION(Group.SLOW, FaultTarget.FOLLOWER, true, SlowFaults::droppedWithLeaderLoss),
 
+    CPU_ONE(Group.CPU, FaultTarget.LEADER_OR_ONE, true, CpuFaults::warm),
+    CPU_ALL(Group.CPU, FaultTarget.ALL, true, CpuFaults::warm),
+    CPU_ONE_YOUNG(Group.CPU, FaultTarget.ONE, true, CpuFaults::young),
+    CPU_ALL_YOUNG(Group.CPU, FaultTarget.ALL, true, CpuFaults::young),
+    CPU_ELECTION(Group.CPU, FaultTarget.ALL, true, CpuFaults::withLeaderLoss),
+
     CABLE_CUT(Group.SITES, FaultTarget.NONE, true, StandbyFaults::cut),
     CABLE_SLOW(Group.SITES, FaultTarget.NONE, true, StandbyFaults::slow),
     STANDBY_KILL_LEADER(Group.SITES, FaultTarget.NONE, true, StandbyFaults.atStandby(KILL_LEADER)),
@@ -203,7 +209,7 @@ public enum FaultKind {
 
     /**
      * The name for all faults, except the groups that need a special setup: clock rates, the ring, two sites, the
-     * operator's actions, and the copies of a program.
+     * operator's actions, CPU limits, and the copies of a program.
      */
     private static final String ALL = "all";
 
@@ -245,6 +251,8 @@ public enum FaultKind {
         SHARED(ClusterFeature.STANDBY, ClusterFeature.SHARING, ClusterFeature.CLOCKS),
         /** Disks and links are slow, but not dead. A {@link ProgressMeter} counts what that costs. */
         SLOW(ClusterFeature.DISKS, ClusterFeature.SLOW_SYNCS, ClusterFeature.SLOW_LINKS),
+        /** Members have little CPU time. A {@link ProgressMeter} counts what that costs. */
+        CPU(ClusterFeature.CPU_LIMITS),
         /** Faults of one copy of the user's program, in {@code kv jepsen run}. */
         COPIES;
 
@@ -284,6 +292,7 @@ public enum FaultKind {
                     || this == CLOCK_TOO_SLOW
                     || this == RING
                     || this == OPERATOR
+                    || this == CPU
                     || this == COPIES
                     || isOfSites();
         }
@@ -327,7 +336,7 @@ public enum FaultKind {
 
     Fault on(Cluster cluster, List<Integer> nodes, int pick) {
         Fault fault = maker.on(cluster, nodes, pick);
-        return group == Group.SLOW ? new ProgressMeter(cluster, this, nodes, fault) : fault;
+        return isSlow() ? new ProgressMeter(cluster, this, nodes, fault) : fault;
     }
 
     FaultTarget target() {
@@ -374,23 +383,36 @@ public enum FaultKind {
                 .anyMatch(features()::contains);
     }
 
+    private boolean isSlow() {
+        return group == Group.SLOW || limitsCpu();
+    }
+
+    public boolean limitsCpu() {
+        return group == Group.CPU;
+    }
+
+    boolean restartsUnderLimit() {
+        return this == CPU_ONE_YOUNG || this == CPU_ALL_YOUNG;
+    }
+
     boolean stopsDisks() {
         return this == FROZEN_ONE || this == FROZEN_ALL || this == FROZEN_ELECTION;
     }
 
     /** Returns how long a write may take to count as service. During a slow fault, the majority itself may be slow. */
     Duration writeTimeout() {
-        return Duration.ofSeconds(group == Group.SLOW ? 5 : 1);
+        return Duration.ofSeconds(isSlow() ? 5 : 1);
     }
 
     /** Returns how much longer than usual this fault lasts. A slow one must outlast a server's guards and a lease. */
     long extraMillis() {
-        return group == Group.SLOW ? FaultProgress.TTL.plusSeconds(3).toMillis() : 0;
+        return isSlow() ? FaultProgress.TTL.plusSeconds(3).toMillis() : 0;
     }
 
-    /** Returns the time that a schedule reserves for undoing this fault. Only an operator's repairs take long. */
+    /** Returns the time that a schedule reserves for an operator's repairs, or for a start under a CPU limit. */
     int repairMillis() {
         return switch (group) {
+            case CPU -> restartsUnderLimit() ? 15_000 : 0;
             case OPERATOR -> 8_000;
             case OPERATOR_SITES -> 14_000;
             case SHARED -> this == PEER_RESTORED ? 8_000 : 0;

@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.nemesis;
 
+import io.lockstep.harness.cluster.ProbeLoad;
 import java.time.Duration;
 import java.util.List;
 
@@ -7,8 +8,10 @@ import java.util.List;
  * What one slow fault has cost the cluster.
  *
  * @param terms how many terms began while the fault lasted
+ * @param probes the calls that the members had to serve meanwhile; there are none without a CPU limit
  */
-public record FaultProgress(FaultKind kind, long beganNanos, long terms, List<Lease> leases, Traffic traffic) {
+public record FaultProgress(
+        FaultKind kind, long beganNanos, long terms, List<Lease> leases, Traffic traffic, ProbeLoad.Result probes) {
     /** The TTL of the leases. Each slow fault lasts longer. */
     public static final Duration TTL = Duration.ofSeconds(10);
 
@@ -17,10 +20,20 @@ public record FaultProgress(FaultKind kind, long beganNanos, long terms, List<Le
     }
 
     String describe() {
+        long lost = leases.stream().filter(Lease::lost).count();
+        if (kind.limitsCpu()) {
+            return String.format(
+                    "%d terms, %d leases lost, %d of %d calls failed, the longest took %d ms",
+                    terms,
+                    lost,
+                    probes.failed(),
+                    probes.calls(),
+                    probes.longest().toMillis());
+        }
         return String.format(
                 "%d terms, %d leases lost, %d KiB to slow and %d KiB to healthy members%s",
                 terms,
-                leases.stream().filter(Lease::lost).count(),
+                lost,
                 traffic.toSlowBytes >> 10,
                 traffic.toHealthyBytes >> 10,
                 traffic.snapshot ? ", a snapshot" : "");

@@ -1,15 +1,18 @@
 package io.lockstep.jepsen.nemesis;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.cluster.ProbeLoad;
 import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.network.PartitionableNetwork.Link;
 import io.lockstep.harness.process.BackgroundThreadGroup;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,9 +29,13 @@ import java.util.stream.Stream;
  * other faults of a run add nothing to these counts.
  *
  * <p>Each member has a client that renews a lease through it. The client stays with a member that is only slow.
+ *
+ * <p>Under a CPU limit it counts failed calls instead of bytes. It sends these calls itself, since a workload's clients
+ * wait for their answers, and so spare a member that is behind.
  */
 final class ProgressMeter implements Fault {
     private static final long RENEW_PAUSE_MILLIS = 500;
+    private static final ProbeLoad.Spec PROBES = new ProbeLoad.Spec(50, Duration.ofSeconds(5), false);
 
     private final Cluster cluster;
     private final FaultKind kind;
@@ -46,6 +53,7 @@ final class ProgressMeter implements Fault {
     private long termBefore;
     private long beganNanos;
     private boolean injected;
+    private ProbeLoad.Result probes = ProbeLoad.Result.NONE;
     private List<FaultProgress> measured = List.of();
 
     ProgressMeter(Cluster cluster, FaultKind kind, List<Integer> slow, Fault fault) {
@@ -73,6 +81,9 @@ final class ProgressMeter implements Fault {
         termBefore = term();
         beganNanos = System.nanoTime();
         injected = true;
+        if (kind.restartsUnderLimit()) {
+            killed.addAll(slow); // they are down too briefly for a holder to see it
+        }
         return fault.begin();
     }
 
@@ -101,23 +112,46 @@ final class ProgressMeter implements Fault {
                 .filter(this::canRenew)
                 .findFirst()
                 .orElse(node);
-        return channels.get(chosen - 1);
+        ManagedChannel channel = channels.get(chosen - 1);
+        channel.resetConnectBackoff(); // after a slow start, gRPC's backoff could outlast the lease
+        return channel;
     }
 
     /**
-     * Holders avoid a member that was killed, is cut off, or whose disk has stopped. Without a disk it can't
+     * Holders avoid a member that was killed, is paused or cut off, or whose disk has stopped. Without a disk it can't
      * save a new term, so it can't follow a new leader.
      */
     private boolean canRenew(int node) {
         if (!cluster.isAlive(node)) {
             killed.add(node);
         }
-        return !killed.contains(node) && !cluster.isCutOff(node) && !(kind.stopsDisks() && slow.contains(node));
+        return !killed.contains(node)
+                && !cluster.isStopped(node)
+                && !cluster.isCutOff(node)
+                && !(kind.stopsDisks() && slow.contains(node));
     }
 
     @Override
     public ProblemList sustain(long millis) throws IOException {
+        if (injected && kind.limitsCpu()) {
+            probes = ProbeLoad.run(channelsOfRunningMembers(), PROBES, Duration.ofMillis(millis));
+            return ProblemList.NONE;
+        }
         return injected ? fault.sustain(millis) : ProblemList.NONE;
+    }
+
+    /** Waits until the channels have reconnected, since a call would fail at once before that. */
+    private List<ManagedChannel> channelsOfRunningMembers() {
+        List<ManagedChannel> running = cluster.nodes().stream()
+                .filter(node -> cluster.isAlive(node) && !cluster.isStopped(node))
+                .map(node -> channels.get(node - 1))
+                .toList();
+        running.forEach(ManagedChannel::resetConnectBackoff);
+        Wait.until(
+                PROBES.timeout(),
+                PROBES.periodMillis(),
+                () -> running.stream().allMatch(channel -> channel.getState(true) == ConnectivityState.READY));
+        return running;
     }
 
     @Override
@@ -139,7 +173,7 @@ final class ProgressMeter implements Fault {
                 busiestLinkTo(slow::contains),
                 busiestLinkTo(node -> !slow.contains(node)),
                 snapshots() != snapshotsBefore);
-        measured = List.of(new FaultProgress(kind, beganNanos, terms, leases, traffic));
+        measured = List.of(new FaultProgress(kind, beganNanos, terms, leases, traffic, probes));
         return problems.and(leases.size() == cluster.size() ? "" : "a keep-alive got no answer after the fault");
     }
 
@@ -158,7 +192,7 @@ final class ProgressMeter implements Fault {
     }
 
     private long bytes(Link link) {
-        return cluster.injectors().traffic().bytesSent(link.from(), link.to());
+        return kind.limitsCpu() ? 0 : cluster.injectors().traffic().bytesSent(link.from(), link.to());
     }
 
     private long busiestLinkTo(Predicate<Integer> receiver) {

@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.harness.cluster.ProbeLoad;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.ViolationCollector;
 import io.lockstep.jepsen.nemesis.FaultProgress;
@@ -9,11 +10,16 @@ import java.util.List;
 /**
  * Checks that a slow part costs only time: elections end, renewed leases live, and entries are sent about once. A
  * server can fail at all three and still accept a write now and then, which satisfies {@link AvailabilityChecker}. The
- * bounds are counts, because times say little on a busy machine.
+ * bounds are counts, because times say little on a busy machine. Members with a CPU limit must also keep serving.
  */
 final class ProgressChecker {
     /** One term for a new leader, two for split votes, and four for the elections that a busy machine causes. */
     static final int MAX_TERMS = 7;
+
+    /** A CPU limit is no reason for an election. This allows for a leader that the fault removes, and for split votes. */
+    private static final int MAX_TERMS_UNDER_CPU_LIMIT = 3;
+
+    private static final int MAX_FAILED_CALLS = 100;
 
     /** A holder that made no attempt for longer than this was stalled itself, so its lease may expire. */
     private static final Duration MAX_RENEWAL_GAP = FaultProgress.TTL.dividedBy(2);
@@ -38,6 +44,7 @@ final class ProgressChecker {
             checker.checkTerms(name, fault);
             fault.leases().forEach(lease -> checker.checkLease(name, lease));
             checker.checkBytes(name, fault);
+            checker.checkCalls(name, fault.probes());
         }
         if (checker.leases == 0) {
             checker.violations.inconclusive(
@@ -55,8 +62,17 @@ final class ProgressChecker {
             return; // no election can succeed
         }
         mostTerms = Math.max(mostTerms, fault.terms());
-        if (fault.terms() > MAX_TERMS) {
-            violations.violation("%s: %d terms began; the limit is %d", name, fault.terms(), MAX_TERMS);
+        int limit = fault.kind().limitsCpu() ? MAX_TERMS_UNDER_CPU_LIMIT : MAX_TERMS;
+        if (fault.terms() > limit) {
+            violations.violation("%s: %d terms began; the limit is %d", name, fault.terms(), limit);
+        }
+    }
+
+    private void checkCalls(String name, ProbeLoad.Result probes) {
+        if (probes.failed() > MAX_FAILED_CALLS) {
+            violations.violation(
+                    "%s: %d of %d calls failed; the limit is %d",
+                    name, probes.failed(), probes.calls(), MAX_FAILED_CALLS);
         }
     }
 

@@ -21,7 +21,15 @@ final class FaultKindTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"none", "all", "all,ring,operator", "kill-one,power", "power-all,power-one,power-minority"})
+    @ValueSource(
+            strings = {
+                "none",
+                "all",
+                "all,ring,operator",
+                "all,cpu",
+                "kill-one,power",
+                "power-all,power-one,power-minority"
+            })
     void format_parsedNames_returnsThem(String names) {
         assertThat(FaultKind.format(FaultKind.parse(names))).isEqualTo(names);
     }

@@ -2,6 +2,7 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.harness.cluster.ProbeLoad;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.nemesis.FaultKind;
@@ -22,11 +23,11 @@ final class ProgressCheckerTest {
     private static final Traffic EVEN = new Traffic(1 << 20, 1 << 20, false);
 
     private static FaultProgress terms(FaultKind kind, long terms) {
-        return new FaultProgress(kind, BEGAN_NANOS, terms, List.of(KEPT), EVEN);
+        return new FaultProgress(kind, BEGAN_NANOS, terms, List.of(KEPT), EVEN, ProbeLoad.Result.NONE);
     }
 
     private static FaultProgress leases(Lease... leases) {
-        return new FaultProgress(FaultKind.FROZEN_ALL, BEGAN_NANOS, 0, List.of(leases), EVEN);
+        return new FaultProgress(FaultKind.FROZEN_ALL, BEGAN_NANOS, 0, List.of(leases), EVEN, ProbeLoad.Result.NONE);
     }
 
     private static CheckResult check(FaultProgress... faults) {
@@ -49,6 +50,16 @@ final class ProgressCheckerTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.problems()).containsExactly("slow-sync-election at 7 s: 8 terms began; the limit is 7");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 100, VALID", "4, 0, INVALID", "0, 101, INVALID"})
+    void cpuLimit_withManyTermsOrFailedCalls_isInvalid(long terms, long failed, Verdict expected) {
+        ProbeLoad.Result probes = new ProbeLoad.Result(2_000, failed, Duration.ZERO, Duration.ZERO, Duration.ZERO);
+
+        assertThat(check(new FaultProgress(FaultKind.CPU_ALL, 0, terms, List.of(KEPT), EVEN, probes))
+                        .verdict())
+                .isEqualTo(expected);
     }
 
     @Test
@@ -82,7 +93,8 @@ final class ProgressCheckerTest {
             long slowMiB, long healthyMiB, long terms, boolean snapshot, Verdict expected) {
         Traffic traffic = new Traffic(slowMiB << 20, healthyMiB << 20, snapshot);
 
-        assertThat(check(new FaultProgress(FaultKind.THIN_FOLLOWER, 0, terms, List.of(KEPT), traffic))
+        assertThat(check(new FaultProgress(
+                                FaultKind.THIN_FOLLOWER, 0, terms, List.of(KEPT), traffic, ProbeLoad.Result.NONE))
                         .verdict())
                 .isEqualTo(expected);
     }
