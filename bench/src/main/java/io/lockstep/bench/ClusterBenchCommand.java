@@ -19,7 +19,7 @@ abstract class ClusterBenchCommand extends MeasurementCommand {
     @Option(
             names = "--system",
             paramLabel = "SYSTEM",
-            description = "System to measure: lockstep, etcd or etcd=BINARY.")
+            description = "System to measure: lockstep, installed=FOLDER, etcd or etcd=BINARY.")
     String systemName = "lockstep";
 
     @Mixin

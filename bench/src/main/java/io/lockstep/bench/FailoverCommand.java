@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 1 if an acknowledged write is lost, or the median time is above --wanted.",
             "",
-            "With --situations, measure slow disks, far links or a crowd of clients instead, next to --peer."
+            "With --situations, measure slow disks, far links, CPU limits or a crowd of clients instead, next to --peer."
                     + " All but the crowd need root, and have their data in the temporary folder."
                     + " --dir keeps the members' logs."
                     + " Exits with 1 if --system misses a requirement or can't be measured; aims are only shown."
@@ -58,7 +58,10 @@ final class FailoverCommand extends ClusterBenchCommand {
     @Option(names = "--peer", paramLabel = "SYSTEM", description = "System to compare with in the situations, or none.")
     String peer = "etcd";
 
-    @Option(names = "--seconds", paramLabel = "N", description = "Duration of a situation's measured load.")
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "Duration of a situation's measured load. The group cpu uses multiples of it.")
     int seconds = 10;
 
     @Option(
@@ -76,6 +79,9 @@ final class FailoverCommand extends ClusterBenchCommand {
     @Option(names = "--clients", paramLabel = "N", description = "Number of clients in the situation crowd.")
     int clients = 5_000;
 
+    @Option(names = "--millicores", paramLabel = "N", description = "CPU limit of a member in the group cpu.")
+    int millicores = 250;
+
     static final class SituationNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
@@ -87,7 +93,14 @@ final class FailoverCommand extends ClusterBenchCommand {
     boolean measure() throws IOException, InterruptedException {
         within("--rounds", rounds, 1, 1_000);
         if (situations.isEmpty()) {
-            reject("needs --situations", "--peer", "--seconds", "--steady-seconds", "--backlog", "--clients");
+            reject(
+                    "needs --situations",
+                    "--peer",
+                    "--seconds",
+                    "--steady-seconds",
+                    "--backlog",
+                    "--clients",
+                    "--millicores");
             return measureKills();
         }
         reject("does not apply to --situations, which have their own limits", "--wanted");
@@ -104,7 +117,7 @@ final class FailoverCommand extends ClusterBenchCommand {
 
     private boolean measureSituations() throws IOException, InterruptedException {
         List<Situation> chosen = checked(() -> Situation.named(situations));
-        RunSize size = checked(() -> new RunSize(rounds, seconds, steadySeconds, backlogMiB, clients));
+        RunSize size = checked(() -> new RunSize(rounds, seconds, steadySeconds, backlogMiB, clients, millicores));
         List<SystemUnderTest> systems = peer.equals("none") ? List.of(system()) : List.of(system(), named(peer));
         List<SituationRunner> runners = systems.stream()
                 .map(system -> own(checked(() -> new SituationRunner(system, size, servers.folder()))))

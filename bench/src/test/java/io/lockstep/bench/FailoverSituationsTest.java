@@ -32,7 +32,7 @@ class FailoverSituationsTest {
     @Test
     @Tag("soak")
     @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    @Timeout(1_200)
+    @Timeout(1_800)
     void situations_inTheirShortestForm_areAllMeasured() {
         assumeTrue(UserNamespace.isRoot(), "needs root");
 
@@ -67,6 +67,7 @@ class FailoverSituationsTest {
         "--situations all --peer null, --situations can't measure null",
         "--situations all --wanted 5, --wanted does not apply",
         "--situations crowd --clients 0, --clients is 0",
+        "--situations cpu --millicores 0, --millicores is 0",
         "--clients 5, --clients needs --situations",
         "--seconds 5, --seconds needs --situations"
     })

@@ -18,11 +18,16 @@ final class Loads {
     static final LoadSpec FEW_LARGE_PUTS = of(WorkloadMix.PUT, 1, 3, LARGE_BYTES);
 
     static final LoadSpec READS = of(WorkloadMix.GET, 8, 0, SMALL_BYTES);
+    static final LoadSpec FULL_MIX = of(WorkloadMix.MIXED, 256, 0, SMALL_BYTES);
 
     private Loads() {}
 
     private static LoadSpec of(WorkloadMix mix, int clients, int ratePerSecond, int valueBytes) {
         return new LoadSpec(mix, clients, ratePerSecond, 0, 1, new LoadSpec.KeySpec(KEYS, false, valueBytes), 1);
+    }
+
+    static LoadSpec mixAt(int ratePerSecond) {
+        return of(WorkloadMix.MIXED, 1, ratePerSecond, SMALL_BYTES);
     }
 
     /** Returns a load whose preload writes this much data. */

@@ -11,8 +11,9 @@ import io.lockstep.bench.load.LoadSpec;
  * @param steadySeconds how long a leader must stay
  * @param backlogMiB the data that a member misses before it catches up
  * @param clients the size of the crowd
+ * @param millicores the CPU limit of a throttled member
  */
-public record RunSize(int rounds, int seconds, int steadySeconds, int backlogMiB, int clients) {
+public record RunSize(int rounds, int seconds, int steadySeconds, int backlogMiB, int clients, int millicores) {
     /** Less data would not make the members take snapshots. */
     private static final int MIN_BACKLOG_MIB = 10;
 
@@ -20,10 +21,14 @@ public record RunSize(int rounds, int seconds, int steadySeconds, int backlogMiB
     /** Large puts run without a compaction, and would fill the quota in a longer time. */
     private static final int MAX_SECONDS = 120;
 
+    private static final int MIN_MILLICORES = 50;
+    private static final int MAX_MILLICORES = 64_000;
+
     public RunSize {
         LoadSpec.within("--seconds", seconds, 1, MAX_SECONDS);
         LoadSpec.within("--steady-seconds", steadySeconds, 1, LoadSpec.MAX_SECONDS);
         LoadSpec.within("--backlog", backlogMiB, MIN_BACKLOG_MIB, MAX_BACKLOG_MIB);
         LoadSpec.within("--clients", clients, 1, CrowdLoad.MAX_CLIENTS);
+        LoadSpec.within("--millicores", millicores, MIN_MILLICORES, MAX_MILLICORES);
     }
 }

@@ -50,6 +50,16 @@ public enum Situation {
             Handover.AIM),
     STEADY_ALL_SLOW("all members sync in 300 ms", LeaderStability.REQUIREMENT, PerformanceAim.NONE),
     STEADY_FULL_LOAD("64 clients put as fast as they can", LeaderStability.REQUIREMENT, PerformanceAim.NONE),
+    CPU_ONE_YOUNG("a follower restarts under a CPU limit", ThrottledService.REQUIREMENT, ThrottledService.AIM),
+    CPU_ALL_YOUNG("all members restart under a CPU limit", ThrottledService.REQUIREMENT, ThrottledService.AIM),
+    CPU_ONE_WARM("the leader gets a CPU limit after a warm-up", ThrottledService.REQUIREMENT, ThrottledService.AIM),
+    CPU_ALL_WARM("all members get a CPU limit after a warm-up", ThrottledService.REQUIREMENT, ThrottledService.AIM),
+    CPU_OVERLOAD(
+            "members with a CPU limit get five times what they can serve, and then a light load",
+            OverloadRecovery.REQUIREMENT,
+            OverloadRecovery.AIM),
+    BURST_LEADER("50,000 puts at once on one connection to a new leader", PutBurst.REQUIREMENT, PutBurst.AIM),
+    BURST_FOLLOWER("50,000 puts at once on one connection to a new follower", PutBurst.REQUIREMENT, PutBurst.AIM),
     CROWD(
             "clients with TLS, a log-in, a watch and a lease; the leader is killed, then each member restarts",
             CrowdFailover.REQUIREMENT,
@@ -89,18 +99,30 @@ public enum Situation {
                 Handover.measure(cluster, node -> cluster.delayLinks(node, FAR_ROUND_TRIP_MILLIS), size.seconds());
             case STEADY_ALL_SLOW -> LeaderStability.withSlowDisks(cluster, size.steadySeconds());
             case STEADY_FULL_LOAD -> LeaderStability.underFullLoad(cluster, size.steadySeconds());
+            case CPU_ONE_YOUNG -> ThrottledService.young(cluster, List.of(cluster.follower()), size);
+            case CPU_ALL_YOUNG -> ThrottledService.young(cluster, SlowCluster.ALL, size);
+            case CPU_ONE_WARM -> ThrottledService.warm(cluster, List.of(cluster.leader()), size);
+            case CPU_ALL_WARM -> ThrottledService.warm(cluster, SlowCluster.ALL, size);
+            case CPU_OVERLOAD -> OverloadRecovery.measure(cluster, size);
+            case BURST_LEADER -> PutBurst.measure(cluster, cluster.leader());
+            case BURST_FOLLOWER -> PutBurst.measure(cluster, cluster.follower());
             case CROWD -> throw new IllegalStateException("a crowd starts its own cluster");
         };
     }
 
-    /** Whether it slows down disks or links, which needs root. */
+    /** Whether each member has its own network, which needs root. */
     public boolean needsSlowCluster() {
         return this != CROWD;
     }
 
     /** Earlier data would add to a member's backlog, and an earlier handover would prevent the next for minutes. */
     boolean needsOwnCluster() {
-        return Stream.of("catchup", "handover", "steady").anyMatch(this::matches);
+        return Stream.of("catchup", "handover", "steady").anyMatch(this::matches) || isShortOfCpu();
+    }
+
+    /** Such a situation depends on the age of the members' processes. */
+    boolean isShortOfCpu() {
+        return matches("cpu") || matches("burst");
     }
 
     public String description() {

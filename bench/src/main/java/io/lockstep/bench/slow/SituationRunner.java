@@ -73,7 +73,8 @@ public final class SituationRunner implements AutoCloseable {
                     situation == Situation.CATCHUP_FAR_SNAPSHOT
                             ? server.with(server.snapshots().flags())
                             : server,
-                    newLogFolder(situation));
+                    newLogFolder(situation),
+                    situation.isShortOfCpu() ? SlowCluster.CPU_FEATURES : SlowCluster.FEATURES);
         }
         cluster.heal();
         return cluster;

@@ -1,6 +1,7 @@
 package io.lockstep.bench.slow;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.KVGrpc;
@@ -27,13 +28,17 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * Three members, numbered from 1, whose disks and links can be slowed down. A fault that has no effect, or a cluster
+ * Three members, numbered from 1, whose disks, links or CPUs can be slowed down. A fault that has no effect, or a cluster
  * that does not recover, is a {@link LoadFailedException}.
  */
 final class SlowCluster implements AutoCloseable {
     static final Set<ClusterFeature> FEATURES = Set.of(ClusterFeature.SLOW_SYNCS, ClusterFeature.SLOW_LINKS);
+    /** These leave out slow syncs, because intercepting each sync costs CPU time. */
+    static final Set<ClusterFeature> CPU_FEATURES = Set.of(ClusterFeature.CPU_LIMITS, ClusterFeature.SLOW_LINKS);
+
     static final List<Integer> ALL = List.of(1, 2, 3);
     static final long POLL_MILLIS = 40;
     static final Duration START_TIMEOUT = Duration.ofMinutes(2);
@@ -47,9 +52,9 @@ final class SlowCluster implements AutoCloseable {
     private final Set<Integer> slowDisks = new HashSet<>();
 
     /** Starts the members. {@link #heal} waits until they serve. */
-    SlowCluster(MeasuredServer server, Path logs) throws IOException {
+    SlowCluster(MeasuredServer server, Path logs, Set<ClusterFeature> features) throws IOException {
         this.server = server;
-        this.cluster = Cluster.start(new Cluster.Spec(server, ALL.size(), logs, FEATURES));
+        this.cluster = Cluster.start(new Cluster.Spec(server, ALL.size(), logs, features));
         this.members = connect(ALL, 1);
     }
 
@@ -93,6 +98,36 @@ final class SlowCluster implements AutoCloseable {
                 .sum();
     }
 
+    /** Returns a name for each open connection between two members. */
+    Set<String> peerConnections() {
+        return ALL.stream()
+                .flatMap(from -> others(from).stream()
+                        .flatMap(to -> cluster.injectors().traffic().connections(from, to).stream()))
+                .map(each -> "n" + each.from() + ":" + each.port() + " to n" + each.to())
+                .collect(Collectors.toSet());
+    }
+
+    void limitCpu(List<Integer> nodes, int millicores) {
+        nodes.forEach(node -> cluster.injectors().cpuLimit(node).limit(millicores));
+        nodes.forEach(node -> require(cluster.injectors().cpuLimit(node).verify()));
+    }
+
+    void restartUnderLimit(List<Integer> nodes, int millicores) throws IOException {
+        kill(nodes);
+        for (int node : nodes) {
+            cluster.injectors().cpuLimit(node).limit(millicores);
+            cluster.setServer(node, server.underCpuLimit(millicores));
+        }
+        restart(nodes);
+    }
+
+    /** Ends all CPU limits, and waits until every member acknowledges a write. */
+    void endCpuLimits() {
+        requireNoCrash();
+        ALL.forEach(node -> require(cluster.injectors().cpuLimit(node).restore()));
+        awaitWrites();
+    }
+
     void isolate(int node) {
         require(cluster.isolate(node));
     }
@@ -111,14 +146,19 @@ final class SlowCluster implements AutoCloseable {
 
     /** Ends all faults of disks and links, and waits until every member acknowledges a write. */
     void heal() {
-        List<String> problems =
-                slowDisks.stream().map(cluster.injectors().slowSyncs()::restore).toList();
+        List<String> problems = slowDisks.stream()
+                .map(node -> cluster.injectors().slowSyncs().restore(node))
+                .toList();
         slowDisks.clear();
         if (!problems.contains("")) { // one waiting member can keep the others from syncing
             require(String.join(", ", problems));
         }
         require(cluster.injectors().slowLinks().restore());
         endPartition();
+        awaitWrites();
+    }
+
+    void awaitWrites() {
         require(cluster.health().awaitWrites(START_TIMEOUT));
     }
 
@@ -208,6 +248,11 @@ final class SlowCluster implements AutoCloseable {
 
     List<String> endpoints(List<Integer> nodes) {
         return nodes.stream().map(cluster::clientTarget).toList();
+    }
+
+    /** Returns one connection to each member, in their order. */
+    List<Channel> channels() {
+        return ALL.stream().map(node -> members.channel(node - 1)).toList();
     }
 
     GrpcConnections connect(List<Integer> nodes, int clients) {

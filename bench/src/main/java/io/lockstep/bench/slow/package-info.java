@@ -1,6 +1,6 @@
 /**
- * Situations with slow disks and far or thin links, and what a cluster must achieve in each. The command's thread
- * injects the faults and waits; the loads have their own threads.
+ * Situations with slow disks, far or thin links or little CPU, and what a cluster must achieve in each. The command's
+ * thread injects the faults and waits; the loads have their own threads.
  */
 @NullMarked
 package io.lockstep.bench.slow;

@@ -5,6 +5,8 @@ import static io.lockstep.bench.slow.Outcome.Verdict.MISSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.bench.load.LoadResult;
+import io.lockstep.harness.cluster.ProbeLoad;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +63,35 @@ class VerdictsTest {
         LoadResult.Latency latency = new LoadResult.Latency(1, 1, 1, 1, 1, 1);
         LoadResult puts = new LoadResult("put", 1, 0, 1, 10, 100, 10, latency, Map.of("UNAVAILABLE", failed), null, 0);
         assertThat(LeaderStability.judge(terms, puts).verdict()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100,2,MET", "101,0,MISSED", "0,3,MISSED"})
+    void throttledMembers_withManyFailedCallsOrTerms_miss(long failed, long terms, Outcome.Verdict expected) {
+        assertThat(ThrottledService.judge("", calls(failed, 0, 20), terms).verdict())
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,15,0,MET", "11,16,0,MISSED", "5,6,0,MISSED", "1,6,1,MISSED"})
+    void overload_afterItsEnd_needsAnEarlyAndLastingRecoveryAndAllLeases(
+            int lastFailureSeconds, int seconds, long endedLeases, Outcome.Verdict expected) {
+        assertThat(OverloadRecovery.judge("", calls(1, lastFailureSeconds, seconds), endedLeases, 0)
+                        .verdict())
+                .isEqualTo(expected);
+    }
+
+    private static ProbeLoad.Result calls(long failed, int lastFailureSeconds, int seconds) {
+        return new ProbeLoad.Result(
+                6_000, failed, Duration.ZERO, Duration.ofSeconds(lastFailureSeconds), Duration.ofSeconds(seconds));
+    }
+
+    @Test
+    void burst_withADropOrARefusal_missesTheRequirementOrTheAim() {
+        assertThat(PutBurst.judge(1, 0, 1, 0).verdict()).isEqualTo(MISSED);
+        assertThat(verdicts(Situation.BURST_LEADER, PutBurst.judge(1, 1, 0, 0), PutBurst.judge(9, 0, 0, 0)))
+                .contains(": met;")
+                .endsWith(": not reached");
     }
 
     @Test
