@@ -20,6 +20,7 @@ import io.lockstep.client.internal.once.TtlPut;
 import io.lockstep.client.internal.stream.ResumableWatch;
 import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
+import io.lockstep.proto.range.PageHeader;
 import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.ConflictsResponse;
 import io.lockstep.proto.share.ResolveRequest;
@@ -45,16 +46,18 @@ public final class RawCalls {
     }
 
     /**
-     * Reads keys, unless the response has more than {@code maxBytes}. Such a response is dropped unread, and the call
-     * fails with {@code RESOURCE_EXHAUSTED}.
+     * Reads one page of a range. It may have fewer keys than the limit although {@code more} is set, and {@code count}
+     * may leave out the keys after it. A response of more than {@code maxBytes} is dropped unread, and the call fails
+     * with {@code RESOURCE_EXHAUSTED}. Skipping many deleted keys takes several calls, each with the whole
+     * timeout. Cancelling the future does not end them.
      *
      * @throws IllegalArgumentException if {@code maxBytes} is not positive
      */
-    public CompletableFuture<RangeResponse> rangeWithin(RangeRequest request, int maxBytes) {
+    public CompletableFuture<RangeResponse> page(RangeRequest request, int maxBytes) {
         if (maxBytes <= 0) {
             throw new IllegalArgumentException("maxBytes " + maxBytes + ": must be positive");
         }
-        return caller.forUser(caller.rangeWithin(request, maxBytes));
+        return caller.forUser(PageHeader.read(request, rest -> caller.page(rest, maxBytes)));
     }
 
     /** Reads keys from this member only. The call is tried once. */

@@ -109,6 +109,6 @@ final class LsCommand extends ClientCommand {
 
     private static RangeResponse page(KvClient client, RangeRequest.Builder request, PrefixChildrenScan children) {
         return InterruptibleWait.await(client.raw()
-                .range(request.setKeysOnly(true).setLimit(children.limit()).build()));
+                .page(request.setKeysOnly(true).setLimit(children.limit()).build(), Integer.MAX_VALUE));
     }
 }

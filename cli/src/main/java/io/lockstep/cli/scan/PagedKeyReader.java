@@ -62,7 +62,7 @@ public final class PagedKeyReader {
         KeyRange part = KeyRange.between(paginator.from(), isLastPart() ? end : paginator.end());
         int maxBytes = pageSize.keys() > 1 ? MAX_PAGE_BYTES : Integer.MAX_VALUE;
         return client.raw()
-                .rangeWithin(at(revision, part).setLimit(pageSize.keys()).build(), maxBytes);
+                .page(at(revision, part).setLimit(pageSize.keys()).build(), maxBytes);
     }
 
     private boolean isLastPart() {

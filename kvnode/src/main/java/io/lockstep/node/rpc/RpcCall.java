@@ -33,13 +33,14 @@ public final class RpcCall {
     /** The deadline may be extended, but only before the call is passed to the thread that checks it. */
     private long deadlineNanos;
 
-    /** This field and the next six are set before the call is passed to its service. */
+    /** This field and the next seven are set before the call is passed to its service. */
     private ConsistencyHeaders consistency = ConsistencyHeaders.NONE;
 
     private Credentials credentials = Credentials.NONE;
     private @Nullable SocketAddress client;
     private @Nullable String requestId;
 
+    private boolean isPage;
     private AccessRule rule = AccessRule.ROOT;
 
     private @Nullable Message request;
@@ -171,6 +172,15 @@ public final class RpcCall {
     /** Returns the value of {@code lockstep-request-id}, or null if the client has sent none. */
     public @Nullable String requestId() {
         return requestId;
+    }
+
+    public void setPage(boolean given) {
+        isPage = given;
+    }
+
+    /** Whether the call has the {@link io.lockstep.proto.range.PageHeader}. */
+    public boolean isPage() {
+        return isPage;
     }
 
     public void setLearnerRefusal(KvError error) {

@@ -48,7 +48,7 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<A> result = new CompletableFuture<>();
 
-    /** The headers that the {@link CallListener} adds before the first attempt. */
+    /** The headers that the caller and the {@link CallListener} add before the first attempt. */
     private final Metadata headers = new Metadata();
 
     /** The listener for the end of this call. It is set before the call can end. */

@@ -15,6 +15,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
+import io.lockstep.proto.range.PageHeader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,14 +49,20 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
     }
 
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
-        return rangeWithin(request, Integer.MAX_VALUE);
+        return rangeCall(request, Integer.MAX_VALUE).start();
     }
 
-    public CompletableFuture<RangeResponse> rangeWithin(RangeRequest request, int maxBytes) {
+    public CompletableFuture<RangeResponse> page(RangeRequest request, int maxBytes) {
+        RetryingCall<RangeRequest, RangeResponse> call = rangeCall(request, maxBytes);
+        PageHeader.addTo(call.headers());
+        return call.start();
+    }
+
+    private RetryingCall<RangeRequest, RangeResponse> rangeCall(RangeRequest request, int maxBytes) {
         RetryingCall.Kind kind = isNear(request) ? RetryingCall.Kind.NEAR_READ : RetryingCall.Kind.READ;
         RetryingCall.Spec<RangeRequest, RangeResponse> spec =
                 new RetryingCall.Spec<>(KVGrpc.getRangeMethod(), request, kind, timeout.toNanos(), maxBytes);
-        return new RetryingCall<>(calls, spec).start();
+        return new RetryingCall<>(calls, spec);
     }
 
     public CompletableFuture<RangeResponse> range(Endpoint member, RangeRequest request) {

@@ -16,6 +16,7 @@ import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.proto.history.RevisionAtRequest;
+import io.lockstep.proto.range.PageHeader;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -99,6 +100,7 @@ public final class CallAdmissionChecks {
 
     private void check(Metadata metadata, RpcCall call, boolean renewsLeases) {
         call.setConsistency(ConsistencyHeaders.of(metadata, clusterId, status.site()));
+        call.setPage(PageHeader.isIn(metadata));
         call.setRequestId(metadata.get(REQUEST_ID));
         call.setCredentials(call.credentials().withTokenOf(metadata));
         // etcd rejects a version that is not UTF-8. grpc-java hides non-ASCII bytes, so all of them are rejected here.

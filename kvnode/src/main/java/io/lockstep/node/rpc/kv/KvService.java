@@ -21,6 +21,7 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.node.rpc.CommandSubmitter;
 import io.lockstep.node.rpc.EncodedRangeResponse;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.ReadViewProvider;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
@@ -48,6 +49,7 @@ public final class KvService {
     private final RequestValidator validator;
     private final WriteCommandFactory commands;
     private final ReadExecutor reads;
+    private final ReadViewProvider views;
     private final AckLevelWriter writes;
     private final UpgradeFinishedCheck upgradeCheck;
     private final CommandSubmitter log;
@@ -58,6 +60,7 @@ public final class KvService {
         this.validator = commands.validator();
         this.commands = commands;
         this.reads = reads;
+        this.views = services.views();
         this.writes = writes;
         this.upgradeCheck = new UpgradeFinishedCheck(services);
         this.log = services.submitter();
@@ -80,7 +83,10 @@ public final class KvService {
     private CompletableFuture<EncodedRangeResponse> range(RangeRequest request, RpcCall call) {
         validator.range(request);
         ReadExecutor.Cost cost = request.getRangeEnd().isEmpty() ? ReadExecutor.Cost.POINT : ReadExecutor.Cost.RANGE;
-        return reads.read(call, ReadConsistency.of(request, call.consistency()), cost, new RangeRead(request));
+        ReadExecutor.Body<EncodedRangeResponse> body = call.isPage() && PastPageRead.supports(request, views)
+                ? new PastPageRead(request)
+                : new RangeRead(request);
+        return reads.read(call, ReadConsistency.of(request, call.consistency()), cost, body);
     }
 
     private record RangeRead(RangeRequest request) implements ReadExecutor.SharedBody<EncodedRangeResponse> {

@@ -13,6 +13,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.source.SiteMemory;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.range.KeyspacePaginator;
+import io.lockstep.proto.range.PageHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,9 +68,11 @@ final class SourceKeyReader {
                 .setLimit(listedKeys)
                 .setKeysOnly(true)
                 .build();
+        int maxBytes = maxAnswerBytes(listedKeys);
         RangeResponse page;
         try {
-            page = BlockingWait.await(read(request, maxAnswerBytes(listedKeys)));
+            page = BlockingWait.await(
+                    PageHeader.read(request, rest -> source.downloadPage(rest, BlockingWait.TIMEOUT, maxBytes)));
         } catch (RuntimeException failed) {
             if (!shouldShrink(failed, listedKeys)) {
                 throw failed;

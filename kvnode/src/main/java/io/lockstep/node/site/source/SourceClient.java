@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.node.base.loops.EventLoops;
@@ -19,6 +20,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.proto.range.PageHeader;
 import io.lockstep.proto.site.SiteRevisionRequest;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SiteStatusResponse;
@@ -46,6 +48,7 @@ public final class SourceClient implements AutoCloseable {
     public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
     private static final int MAX_OPEN_CALLS = 1_000;
+    private static final CallOptions.Key<Boolean> IS_PAGE = CallOptions.Key.createWithDefault("page", false);
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -222,6 +225,13 @@ public final class SourceClient implements AutoCloseable {
         return start(new Call<>(method, request, deadlineNanos, true, options.withMaxInboundMessageSize(maxBytes)));
     }
 
+    /** Downloads a page of at most {@code maxBytes}: see {@link PageHeader}. */
+    public CompletableFuture<RangeResponse> downloadPage(RangeRequest request, Duration maxSilence, int maxBytes) {
+        long deadlineNanos = System.nanoTime() + maxSilence.toNanos();
+        CallOptions ofPage = options.withMaxInboundMessageSize(maxBytes).withOption(IS_PAGE, true);
+        return start(new Call<>(KVGrpc.getRangeMethod(), request, deadlineNanos, true, ofPage));
+    }
+
     /** Whether gRPC has refused a message for its size. Only the text tells that from an overloaded site. */
     public static boolean isTooLarge(Throwable failure) {
         Status status = Status.fromThrowable(KvException.causeOf(failure));
@@ -279,15 +289,19 @@ public final class SourceClient implements AutoCloseable {
         if (call.isDownload) {
             SilenceTimeout silence = new SilenceTimeout(timeoutNanos);
             CallOptions traced = call.options.withStreamTracerFactory(silence);
-            return silence.start(with(token, channel).newCall(call.method, traced), call.request, loops.any());
+            return silence.start(
+                    with(token, call.options, channel).newCall(call.method, traced), call.request, loops.any());
         }
         CallOptions withDeadline = call.options.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
-        return UnaryCallFuture.of(with(token, channel).newCall(call.method, withDeadline), call.request);
+        return UnaryCallFuture.of(with(token, call.options, channel).newCall(call.method, withDeadline), call.request);
     }
 
-    private static Channel with(String token, Channel channel) {
+    private static Channel with(String token, CallOptions options, Channel channel) {
         Metadata headers = new Metadata();
         headers.put(HAS_LEADER, "true");
+        if (options.getOption(IS_PAGE)) {
+            PageHeader.addTo(headers);
+        }
         if (!token.isEmpty()) {
             headers.put(TOKEN, token);
         }
@@ -325,7 +339,7 @@ public final class SourceClient implements AutoCloseable {
             logIn.token(channel).whenComplete((token, failure) -> {
                 if (failure == null) {
                     watch.begin(
-                            with(token, channel),
+                            with(token, options, channel),
                             options.withMaxInboundMessageSize(SiteMemory.OF_PROCESS.watchAnswerBytes()),
                             what);
                 } else {

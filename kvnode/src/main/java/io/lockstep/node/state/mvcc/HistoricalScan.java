@@ -42,7 +42,17 @@ final class HistoricalScan implements KeyValueScan {
 
     @Override
     public boolean advance() {
-        while (current.valid() || landmarks.valid()) {
+        return advanceWithin(Long.MAX_VALUE);
+    }
+
+    /** Returns the next key that the scan would visit, which may be absent at its revision; null at the end. */
+    byte @Nullable [] nextKey() {
+        return current.valid() || landmarks.valid() ? smallerKey() : null;
+    }
+
+    /** Like {@link #advance}, but also returns false once the scan has visited so many keys, present or not. */
+    boolean advanceWithin(long maxVisited) {
+        while (walked < maxVisited && (current.valid() || landmarks.valid())) {
             byte[] key = smallerKey();
             byte[] newest = null;
             if (current.valid() && Arrays.equals(current.key(), key)) {
@@ -100,7 +110,10 @@ final class HistoricalScan implements KeyValueScan {
      */
     private byte @Nullable [] replacedAtLandmark(byte[] key, byte @Nullable [] newest) {
         if (HistoryIndexKey.revisionOf(landmarks.key()) <= revision.number()) {
-            landmarks.seek(HistoryIndexKey.of(key, revision.number() + 1));
+            landmarks.next(); // as in skipLandmarksOf
+            if (atLandmarkOf(key)) {
+                landmarks.seek(HistoryIndexKey.of(key, revision.number() + 1));
+            }
         }
         return atLandmarkOf(key)
                 ? OldVersionLookup.replacedAt(reader, key, HistoryIndexKey.revisionOf(landmarks.key()))

@@ -10,6 +10,7 @@ import io.lockstep.node.state.mvcc.ResponseSpillFile.Section;
 import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.RowReader;
+import io.lockstep.proto.range.PageHeader;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -174,12 +175,42 @@ public final class RangeExecutor {
         try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
             boolean more = scan.advance();
             for (long bytes = 0; more && bytes < maxBytes && kvs.size() < limit; more = scan.advance()) {
-                byte[] encoded = request.getKeysOnly() ? scan.encodedWithoutValue() : scan.encoded();
-                kvs.add(UnsafeByteOperations.unsafeWrap(encoded));
-                bytes += KEY_BYTES + encoded.length;
+                bytes += addPair(kvs, request, scan);
             }
             return new RangeResult(revisions.current(), kvs, kvs.size(), more);
         }
+    }
+
+    /** See {@link ReadView#pastPage}. */
+    RangeResult pastPage(RangeRequest request, long maxBytes, long maxVisited) {
+        long revision = revisions.resolve(request.getRevision());
+        KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        if (range.isEmpty() || revision == revisions.stored()) {
+            return chunk(request, maxBytes);
+        }
+        long limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+        List<ByteString> kvs = new ArrayList<>();
+        try (HistoricalScan scan = new HistoricalScan(reader, range, revisions.past(revision), stillAllowed)) {
+            long bytes = 0;
+            while (bytes < maxBytes && kvs.size() < limit && scan.advanceWithin(maxVisited)) {
+                bytes += addPair(kvs, request, scan);
+            }
+            byte[] next = scan.nextKey();
+            return next != null && kvs.isEmpty()
+                    ? new RangeResult(
+                            revisions.current(),
+                            List.of(PageHeader.resumeAt(next).toByteString()),
+                            0,
+                            true)
+                    : new RangeResult(revisions.current(), kvs, kvs.size(), next != null);
+        }
+    }
+
+    /** Adds the scan's current pair, and returns the size that it counts. */
+    private static int addPair(List<ByteString> kvs, RangeRequest request, KeyValueScan scan) {
+        byte[] encoded = request.getKeysOnly() ? scan.encodedWithoutValue() : scan.encoded();
+        kvs.add(UnsafeByteOperations.unsafeWrap(encoded));
+        return KEY_BYTES + encoded.length;
     }
 
     /**

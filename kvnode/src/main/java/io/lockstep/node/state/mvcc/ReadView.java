@@ -71,6 +71,14 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
     RangeResult rangeChunk(RangeRequest request, long maxBytes);
 
     /**
+     * Like {@link #rangeChunk}, but visits at most {@code maxVisited} keys, including those that are absent at the past
+     * revision. {@link io.lockstep.proto.range.PageHeader} describes the result.
+     */
+    default RangeResult pastPage(RangeRequest request, long maxBytes, long maxVisited) {
+        return rangeChunk(request, maxBytes);
+    }
+
+    /**
      * Executes a range that also sees the keys of an unfinished copy of another site. Only the code that resumes the
      * copy may call this. It reads only the newest state, and the result's revision is meaningless.
      */

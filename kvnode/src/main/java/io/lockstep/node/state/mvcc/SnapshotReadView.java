@@ -170,6 +170,11 @@ public final class SnapshotReadView implements ReadView {
     }
 
     @Override
+    public RangeResult pastPage(RangeRequest request, long maxBytes, long maxVisited) {
+        return use(() -> longRanges().pastPage(request, maxBytes, maxVisited));
+    }
+
+    @Override
     public RangeResult rangeChunk(RangeRequest request, long maxBytes) {
         return use(() -> longRanges().chunk(request, maxBytes));
     }
