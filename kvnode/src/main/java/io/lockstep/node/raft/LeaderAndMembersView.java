@@ -27,6 +27,9 @@ final class LeaderAndMembersView {
     /** Written by the watchdog, read by callers' threads. */
     private volatile boolean abstains;
 
+    /** Written by the watchdog, read by the node's clock. */
+    private volatile boolean inLongCommand;
+
     private final StepTracker applying = new StepTracker();
 
     /** JRaft's id of the leader that this member follows, or null. Guarded by this. */
@@ -59,6 +62,14 @@ final class LeaderAndMembersView {
     /** Returns the tracker of the apply thread's work. This view is out of date while that work is stuck. */
     StepTracker applying() {
         return applying;
+    }
+
+    void setInLongCommand(boolean now) {
+        inLongCommand = now;
+    }
+
+    boolean isInLongCommand() {
+        return inLongCommand;
     }
 
     /** Called by the watchdog. Takes no lock, because the apply thread may be stuck while it holds it. */

@@ -287,6 +287,11 @@ public final class RaftGroup implements AutoCloseable {
         return node == null ? 0 : Math.max(0, node.durableIndex() - state.appliedIndex());
     }
 
+    /** Whether the apply thread is working on a long command, and is not just waiting for a disk. */
+    public boolean isInLongCommand() {
+        return view.isInLongCommand();
+    }
+
     /** Returns this member's role, term and log positions. Takes JRaft's locks: avoid on hot paths. */
     public RaftStatus status() {
         RaftNode node = life.node();

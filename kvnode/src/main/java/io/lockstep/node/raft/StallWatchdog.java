@@ -7,7 +7,6 @@ import io.lockstep.node.raft.StallRules.Voters;
 import io.lockstep.node.raft.StallRules.Work;
 import io.lockstep.node.raft.latency.LatencyMonitor;
 import io.lockstep.node.raft.transport.PeerTransport;
-import java.lang.management.ManagementFactory;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -23,15 +22,13 @@ import org.slf4j.LoggerFactory;
 final class StallWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(StallWatchdog.class);
 
-    /** A thread counts as computing if it uses at least this much CPU time in a tick. With less, it is only polling. */
-    private static final long COMPUTING_NANOS = 1_000_000;
-
     private final GroupContext context;
     private final PeerTransport transport;
     private final Consumer<List<Long>> handOver;
     private final PeerHealth peers;
     private final LatencyMonitor latencies;
     private final Map<Work, ProgressMonitor> monitors = new EnumMap<>(Work.class);
+    private final LongStepDetector longApply;
     private final long electionTicks;
 
     /** Written once a second by the thread that may wait for JRaft's lock, read by the watchdog. */
@@ -41,9 +38,6 @@ final class StallWatchdog {
     /** For how many ticks this member has known that another one should lead. */
     private long yieldingTicks;
 
-    private long applyCounter;
-    private long applyCpuNanos;
-
     /** @param handOver transfers leadership to one of the given members, on another thread */
     StallWatchdog(
             GroupContext context, PeerTransport transport, LatencyMonitor latencies, Consumer<List<Long>> handOver) {
@@ -51,6 +45,7 @@ final class StallWatchdog {
         this.context = context;
         this.transport = transport;
         this.handOver = handOver;
+        this.longApply = new LongStepDetector(context.view().applying());
         // Use the client event loops, because those of the peer port may be waiting for JRaft's lock.
         this.peers = new PeerHealth(transport.clientCalls(), context.config().deadPeerTimeout());
         this.electionTicks = Math.max(1, context.config().electionTimeout().toMillis() / ProgressMonitor.TICK_MILLIS);
@@ -71,10 +66,12 @@ final class StallWatchdog {
         if (node == null) {
             return;
         }
+        boolean applyComputes = longApply.tick();
+        context.view().setInLongCommand(applyComputes);
         Map<Work, Level> levels = new EnumMap<>(Work.class);
         monitors.forEach((work, monitor) -> {
             long counter = stepCounter(node, work);
-            levels.put(work, monitor.tick(counter, work == Work.APPLY && applyComputes(counter)));
+            levels.put(work, monitor.tick(counter, work == Work.APPLY && applyComputes));
         });
         List<Long> healthy = List.of();
         boolean isHealthy =
@@ -100,19 +97,6 @@ final class StallWatchdog {
             case FLUSH -> context.state().flushCounter();
             case APPLY -> context.view().applying().stepCounter();
         };
-    }
-
-    /** Returns whether the apply thread is using the CPU within one long step. Without a CPU clock it returns true. */
-    private boolean applyComputes(long counter) {
-        long before = applyCpuNanos;
-        boolean lasts = counter == applyCounter && StepTracker.isBusy(counter);
-        applyCounter = counter;
-        if (!lasts) {
-            return false;
-        }
-        applyCpuNanos = ManagementFactory.getThreadMXBean()
-                .getThreadCpuTime(context.view().applying().threadId());
-        return applyCpuNanos < 0 || applyCpuNanos - before >= COMPUTING_NANOS;
     }
 
     private List<Long> otherVoters() {

@@ -32,8 +32,11 @@ public interface CommandSubmitter {
      *
      * @param command must not have an origin yet
      * @param deadlineNanos on the clock of {@link System#nanoTime}
+     * @param maxExtensionNanos by how much the deadline is postponed at most, while the command is in flight and this
+     *     member works on a long command
      */
-    CompletableFuture<CommandResult> propose(Command.Builder command, ClientId client, long deadlineNanos);
+    CompletableFuture<CommandResult> propose(
+            Command.Builder command, ClientId client, long deadlineNanos, long maxExtensionNanos);
 
     /**
      * Submits a command, and completes once the leader has accepted it. If the command is lost or rejected later, that

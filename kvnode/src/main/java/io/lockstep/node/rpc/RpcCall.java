@@ -270,6 +270,11 @@ public final class RpcCall {
         return Math.min(allowed.toNanos(), (deadlineNanos - beginNanos) / 2);
     }
 
+    /** Returns by how much the deadline could be postponed within the client's, if the whole call may take this long. */
+    public long maxExtensionNanos(Duration allowed) {
+        return Math.max(0, Math.min(latestNanos - beginNanos, allowed.toNanos()) - (deadlineNanos - beginNanos));
+    }
+
     /** Sets the deadline to {@code allowed} from now, or to the client's deadline if that is earlier. */
     public void extend(Duration allowed) {
         long now = System.nanoTime();

@@ -138,6 +138,7 @@ public final class FakeNode
     public final AtomicInteger gates = new AtomicInteger();
     public final AtomicInteger viewsHeld = new AtomicInteger();
     public volatile long lastDeadlineNanos;
+    public volatile long lastMaxExtensionNanos;
 
     /** Tokens that a test hands out, and passwords that cost little. */
     public final SimpleTokens tokens = new SimpleTokens(Duration.ofMinutes(5), System::nanoTime);
@@ -354,7 +355,7 @@ public final class FakeNode
 
     @Override
     public CompletableFuture<Void> accept(Command.Builder command, ClientId client, long deadlineNanos) {
-        return propose(command, client, deadlineNanos).thenApply(result -> null);
+        return propose(command, client, deadlineNanos, 0).thenApply(result -> null);
     }
 
     @Override
@@ -364,7 +365,8 @@ public final class FakeNode
 
     @Override
     public synchronized CompletableFuture<CommandResult> propose(
-            Command.Builder command, ClientId client, long deadlineNanos) {
+            Command.Builder command, ClientId client, long deadlineNanos, long maxExtensionNanos) {
+ lastMaxExtensionNanos = maxExtensionNanos;
         lastDeadlineNanos = deadlineNanos;
         proposed.add(command.build());
         CompletableFuture<CommandResult> future = new CompletableFuture<>();

@@ -296,7 +296,7 @@ class RpcMethodTableTest {
     }
 
     @Test
-    void deletion_withAnUnknownOutcome_hadTheLongTimeout_andIsNotProposedAgain() {
+    void deletion_withAnUnknownOutcome_hadTheLongTimeoutOnlyForApplying_andIsNotProposedAgain() {
         node.writeFailure = KvError.TIMEOUT;
         RpcCall patient = RpcCall.begin(TimeUnit.MINUTES.toNanos(1), TimeUnit.SECONDS.toNanos(7));
 
@@ -304,7 +304,8 @@ class RpcMethodTableTest {
                 .isEqualTo(KvError.TIMEOUT.text());
 
         assertThat(node.proposed).extracting(Command::hasDeletionBounds).containsExactly(false);
-        assertThat(node.lastDeadlineNanos - System.nanoTime()).isGreaterThan(TimeUnit.SECONDS.toNanos(30));
+        assertThat(node.lastDeadlineNanos - System.nanoTime()).isLessThan(TimeUnit.SECONDS.toNanos(7));
+        assertThat(node.lastMaxExtensionNanos).isEqualTo(TimeUnit.SECONDS.toNanos(54 - 7));
     }
 
     @Test

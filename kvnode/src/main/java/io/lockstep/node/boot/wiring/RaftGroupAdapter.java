@@ -128,6 +128,12 @@ final class RaftGroupAdapter implements ReplicatedLog, CommitIndexQuery.Group {
     }
 
     @Override
+    public boolean isInLongCommand() {
+        RaftGroup now = group;
+        return now != null && now.isInLongCommand();
+    }
+
+    @Override
     public long applyLag() {
         RaftGroup now = group;
         return now == null ? 0 : now.applyLag();

@@ -132,7 +132,7 @@ final class SharedPrefixAdapter implements LocalSharingNode, ShareLinkReporter {
         }
         return replication
                 .submitter
-                .propose(command.setByCluster(true), ClientId.NODE, deadlineNanos)
+                .propose(command.setByCluster(true), ClientId.NODE, deadlineNanos, 0)
                 .thenAccept(CommandResult::requireAccepted)
                 .thenCompose(applied -> afterOthers(command));
     }

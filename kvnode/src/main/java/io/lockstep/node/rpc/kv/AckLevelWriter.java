@@ -18,7 +18,9 @@ import io.lockstep.node.serve.propose.AccessChangeLog;
 import io.lockstep.node.state.apply.CommandKind;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.mvcc.ChangeStamp;
+import io.lockstep.proto.log.BatchedWrite;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.CommandOrBuilder;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -151,15 +153,25 @@ public final class AckLevelWriter {
 
     private CompletableFuture<CommandResult> apply(Command.Builder command, RpcCall call) {
         call.phases().enter(Phase.LOG);
+        long extensionNanos = mayTakeLong(command) ? call.maxExtensionNanos(LargeDeleteRangeHandler.TIMEOUT) : 0;
         String change = AccessChangeLog.describe(command);
         CompletableFuture<CommandResult> result = change == null
-                ? submitter.propose(command, call.clientId(), call.deadlineNanos())
+                ? submitter.propose(command, call.clientId(), call.deadlineNanos(), extensionNanos)
                 : AccessChangeLog.byClient(
                         SecurityLog.caller(command.getUser(), call),
                         change,
-                        () -> submitter.propose(command, call.clientId(), call.deadlineNanos()));
+                        () -> submitter.propose(command, call.clientId(), call.deadlineNanos(), extensionNanos));
         call.propagateCancellationTo(result);
         return result;
+    }
+
+    private static boolean mayTakeLong(CommandOrBuilder command) {
+        for (BatchedWrite write : command.getBatch().getWritesList()) {
+            if (mayTakeLong(write.getCommand())) {
+                return true;
+            }
+        }
+        return command.hasTxn() || !command.getDeleteRange().getRangeEnd().isEmpty();
     }
 
     private <R> CompletableFuture<R> noSpace(RpcCall call) {

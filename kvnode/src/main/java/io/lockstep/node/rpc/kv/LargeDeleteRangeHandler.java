@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
  * rejected.
  */
 public final class LargeDeleteRangeHandler {
-    /** The time limit, unless the client's is shorter. 10,000,000 keys take 30 s of CPU time. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    /** The time limit of a long command, unless the client's is shorter. 10,000,000 keys take 30 s of CPU time. */
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** The limits of a large deletion. The text of {@link KvError#DELETES_TOO_MUCH} repeats these numbers. */
     private static final DeletionBounds BOUNDS = DeletionBounds.newBuilder()
@@ -65,7 +65,6 @@ public final class LargeDeleteRangeHandler {
         if (!mayBeLarge(request)) {
             return writes.submit(usual, ack, call);
         }
-        call.extend(TIMEOUT); // also for the ordinary command: after an unknown outcome, no large one may follow
         long bytes = quota.diskBytes(request);
         if (bytes > SURELY_LARGE_BYTES && log.allSupport(FEATURE_LEVEL)) {
             return deleteLarge(request, bytes, ack, call);
@@ -91,6 +90,7 @@ public final class LargeDeleteRangeHandler {
                             + " MiB more of the disk: free some of it, or delete smaller ranges and compact in"
                             + " between"));
         }
+        call.extend(TIMEOUT);
         return writes.submit(Command.newBuilder().setDeleteRange(request).setDeletionBounds(BOUNDS), ack, call);
     }
 }

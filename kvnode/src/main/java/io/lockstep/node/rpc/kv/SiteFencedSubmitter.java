@@ -50,8 +50,10 @@ public record SiteFencedSubmitter(
     }
 
     @Override
-    public CompletableFuture<CommandResult> propose(Command.Builder command, ClientId client, long deadlineNanos) {
-        return guarded(command, deadlineNanos, () -> proposer.propose(command, client, deadlineNanos));
+    public CompletableFuture<CommandResult> propose(
+            Command.Builder command, ClientId client, long deadlineNanos, long maxExtensionNanos) {
+        return guarded(
+                command, deadlineNanos, () -> proposer.propose(command, client, deadlineNanos, maxExtensionNanos));
     }
 
     @Override

@@ -50,10 +50,14 @@ final class PendingCall extends Proposal {
     /** Set before the call is passed to the sender. */
     boolean renewsLeases;
 
+    /** By how much long commands have postponed the deadline. Used only by the clock thread. */
+    long extensionNanos;
+
     /**
      * The caller that waits for the command.
      *
      * @param executor notifies the caller, because the threads that learn the outcome must not run callers' code
+     * @param maxExtensionNanos by how much long commands may postpone the deadline, once the command is sent
      * @param accepted completes once the leader has the command; null unless the write is {@code ack=accepted}. From
      *     then on the command is never resent, because it could overwrite the caller's later write to the same key
      */
@@ -61,7 +65,12 @@ final class PendingCall extends Proposal {
             Executor executor,
             long arrivedNanos,
             long deadlineNanos,
-            @Nullable CompletableFuture<Void> accepted) {}
+            long maxExtensionNanos,
+            @Nullable CompletableFuture<Void> accepted) {
+        Caller(Executor executor, long arrivedNanos, long deadlineNanos, @Nullable CompletableFuture<Void> accepted) {
+            this(executor, arrivedNanos, deadlineNanos, 0, accepted);
+        }
+    }
 
     PendingCall(long counter, byte[] encoded, int featureLevel, Caller caller) {
         super(encoded.length, featureLevel, caller.arrivedNanos, caller.deadlineNanos);

@@ -28,8 +28,12 @@ final class PendingCalls {
     /** Used only by the clock thread. */
     private final LeaderPatience leaderTimeout;
 
+    /** Used only by the clock thread. */
+    private long tickNanos;
+
     PendingCalls(ProposerLimits limits, long nowNanos) {
         this.leaderTimeout = new LeaderPatience(limits.electionTimeout(), nowNanos);
+        this.tickNanos = nowNanos;
     }
 
     int size() {
@@ -70,11 +74,16 @@ final class PendingCalls {
     }
 
     /** Ends overdue calls and removes those that need no more tracking. Runs on the clock thread. */
-    void onTick(boolean leaderKnown, long nowNanos) {
+    void onTick(boolean leaderKnown, boolean inLongCommand, long nowNanos) {
+        long applyingNanos = inLongCommand ? nowNanos - tickNanos : 0;
+        tickNanos = nowNanos;
         leaderTimeout.observe(leaderKnown, nowNanos);
         for (PendingCall call : calls.values()) {
             Attempt attempt = call.attempt();
-            long lateNanos = nowNanos - call.deadlineNanos;
+            if (attempt != null) {
+                call.extensionNanos = Math.min(call.extensionNanos + applyingNanos, call.caller.maxExtensionNanos());
+            }
+            long lateNanos = nowNanos - call.deadlineNanos - call.extensionNanos;
             if (call.result.isDone()) {
                 if (attempt == null || lateNanos > ABANDONED_TIMEOUT_NANOS) {
                     remove(call);

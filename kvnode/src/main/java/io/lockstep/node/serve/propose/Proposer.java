@@ -26,7 +26,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The start of the write path: gives a command an origin, and passes it to the {@link ProposalSender} once
@@ -130,7 +129,19 @@ public final class Proposer implements AutoCloseable {
      *     happen, with {@link KvException.Unknown} if that can't be known
      */
     public CompletableFuture<CommandResult> propose(Command.Builder command, ClientId client, long deadlineNanos) {
-        return submit(command, client, deadlineNanos, null);
+        return propose(command, client, deadlineNanos, 0);
+    }
+
+    /**
+     * Proposes a command that may take long to apply. Once it is sent, the time that this node spends on long commands
+     * postpones the deadline, by at most {@code maxExtensionNanos}.
+     */
+    public CompletableFuture<CommandResult> propose(
+            Command.Builder command, ClientId client, long deadlineNanos, long maxExtensionNanos) {
+        return submit(
+                command,
+                client,
+                new Caller(callerExecutor.get(), System.nanoTime(), deadlineNanos, maxExtensionNanos, null));
     }
 
     /** Proposes a command of the node itself, which does not wait behind those of clients for admission. */
@@ -146,7 +157,8 @@ public final class Proposer implements AutoCloseable {
      */
     public CompletableFuture<Void> proposeAccepted(Command.Builder command, ClientId client, long deadlineNanos) {
         CompletableFuture<Void> accepted = new CompletableFuture<>();
-        var unused = submit(command, client, deadlineNanos, accepted).whenComplete((result, failure) -> {
+        Caller caller = new Caller(callerExecutor.get(), System.nanoTime(), deadlineNanos, accepted);
+        var unused = submit(command, client, caller).whenComplete((result, failure) -> {
             if (failure == null) {
                 accepted.complete(null);
                 if (result.rejection() != null) {
@@ -159,8 +171,7 @@ public final class Proposer implements AutoCloseable {
         return accepted;
     }
 
-    private CompletableFuture<CommandResult> submit(
-            Command.Builder command, ClientId client, long deadlineNanos, @Nullable CompletableFuture<Void> accepted) {
+    private CompletableFuture<CommandResult> submit(Command.Builder command, ClientId client, Caller caller) {
         int featureLevel = levels.neededBy(command);
         if (!allKnow(featureLevel)) {
             return CompletableFuture.failedFuture(new KvException.Failed(
@@ -172,7 +183,6 @@ public final class Proposer implements AutoCloseable {
                 .addCommands(command.setOrigin(origin.toBuilder().setCounter(counter)))
                 .build()
                 .toByteArray();
-        Caller caller = new Caller(callerExecutor.get(), System.nanoTime(), deadlineNanos, accepted);
         PendingCall call = new PendingCall(counter, encoded, featureLevel, caller);
         call.renewsLeases = command.hasRenewLeases();
         calls.add(call);
@@ -337,7 +347,7 @@ public final class Proposer implements AutoCloseable {
         limit.onTerm(replication.leadership().term());
         limit.onTick(results, admission.delayed(), sender.delayNanos(), nowNanos);
         boolean leaderKnown = replication.leadership().leaderId() != 0;
-        calls.onTick(leaderKnown, nowNanos);
+        calls.onTick(leaderKnown, replication.isInLongCommand(), nowNanos);
         // Waiting for a leader is no sign of overload, and must end with "no leader".
         admission.update(new WriteAdmission.Load(
                 leaderKnown ? limit.limit() : limits.admission().maxCalls(),

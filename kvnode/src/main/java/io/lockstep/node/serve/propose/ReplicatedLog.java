@@ -28,6 +28,9 @@ public interface ReplicatedLog {
     /** The number of unapplied entries in this node's log. Must be cheap, because it is called for every write. */
     long applyLag();
 
+    /** Whether the apply thread is working on a long command, and is not just waiting for a disk. */
+    boolean isInLongCommand();
+
     /** The time that entries and commands are stamped with. */
     long wallMillis();
 

@@ -32,6 +32,7 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
     final List<Integer> featureLevels = new CopyOnWriteArrayList<>();
 
     volatile ClusterFeatureLevel cluster = new ClusterFeatureLevel(1, List.of());
+    volatile boolean inLongCommand;
     private volatile CompletableFuture<ByteString> leaderAnswer;
     private Proposer proposer;
     private long term = 1;
@@ -116,6 +117,11 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
     @Override
     public long wallMillis() {
         return System.currentTimeMillis();
+    }
+
+    @Override
+    public boolean isInLongCommand() {
+        return inLongCommand;
     }
 
     @Override

@@ -239,6 +239,25 @@ class ProposerTest {
         assertThat(answer.getOutcome()).isEqualTo(ForwardResponse.Outcome.TAKEN);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tick_duringALongCommand_postponesTheDeadlineUntilThatOrTheExtensionEnds(boolean continues) {
+        long hour = TimeUnit.HOURS.toNanos(1);
+        long start = System.nanoTime();
+        log.hold();
+        CompletableFuture<CommandResult> call =
+                proposer.propose(put(), TestAdmission.newClient(), start + hour, 9 * hour);
+        await().until(() -> log.held() == 1);
+
+        log.inLongCommand = true;
+        proposer.onTick(start + 5 * hour);
+        assertThat(call).isNotDone();
+
+        log.inLongCommand = continues;
+        proposer.onTick(start + (continues ? 10 : 7) * hour);
+        assertThat(failure(call)).isInstanceOf(KvException.Unknown.class);
+    }
+
     @Test
     void tick_deadlinePassedWhileSent_isUnknown() {
         log.hold();
