@@ -20,7 +20,11 @@ import org.slf4j.LoggerFactory;
 final class RaftNode {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
+    private static final long STOP_TICKS = TimeUnit.SECONDS.toMillis(10) / ProgressMonitor.TICK_MILLIS;
+    private static final long MAX_STOP_TICKS = TimeUnit.MINUTES.toMillis(5) / ProgressMonitor.TICK_MILLIS;
+
     private final RaftConfig config;
+    private final StepTracker applying;
     private final NodeImpl jraft;
     private final GuardedLogStorage log;
     private final GuardedStorageFactory storages;
@@ -33,12 +37,13 @@ final class RaftNode {
     private boolean stopped;
 
     RaftNode(
-            RaftConfig config,
+            GroupContext context,
             NodeImpl jraft,
             GuardedLogStorage log,
             GuardedStorageFactory storages,
             RaftRequestDispatcher fromPeers) {
-        this.config = config;
+        this.config = context.config();
+        this.applying = context.view().applying();
         this.jraft = jraft;
         this.log = log;
         this.fromPeers = fromPeers;
@@ -125,7 +130,7 @@ final class RaftNode {
                 : newest.getPeers().stream().map(PeerIds::address).collect(Collectors.toSet());
     }
 
-    /** Stops JRaft's node, and waits up to 10 s for it to release its files. */
+    /** Stops JRaft's node, and waits for it to release its files. */
     void stop() {
         if (stopped) {
             return;
@@ -143,7 +148,7 @@ final class RaftNode {
                 "raft-stop-" + config.me().idText());
         stopper.start();
         try {
-            stopper.join(TimeUnit.SECONDS.toMillis(10));
+            awaitStop(stopper);
             if (stopper.isAlive()) {
                 LOG.warn("the Raft group did not stop within 10 s; its threads are left running");
             }
@@ -153,5 +158,15 @@ final class RaftNode {
         NodeManager.getInstance()
                 .removeAddress(PeerIds.of(config.me().address()).getEndpoint());
         log.shutdown();
+    }
+
+    /** The time of a long command does not count. The state can't close before its end, and would then fail its batch. */
+    private void awaitStop(Thread stopper) throws InterruptedException {
+        LongStepDetector longCommand = new LongStepDetector(applying);
+        long left = STOP_TICKS;
+        for (long tick = 0; tick < MAX_STOP_TICKS && left > 0 && stopper.isAlive(); tick++) {
+            stopper.join(ProgressMonitor.TICK_MILLIS);
+            left -= longCommand.tick() ? 0 : 1;
+        }
     }
 }

@@ -61,7 +61,7 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
                 config.me(),
                 new FirstEntryAppendFilter(this::needsSnapshot, this::newestSnapshot),
                 notifier::onEntriesAppended);
-        RaftNode node = new RaftNode(config, jraft, log, storages, requests);
+        RaftNode node = new RaftNode(context, jraft, log, storages, requests);
         boolean started = false;
         try {
             if (jraft.init(options)) {

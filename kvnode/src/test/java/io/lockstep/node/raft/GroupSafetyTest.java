@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a group of three must survive, or stop for. */
@@ -102,6 +104,30 @@ class GroupSafetyTest {
             cluster.commit("the others go on");
             cluster.awaitSame();
             assertThat(cluster.leader().state.values()).contains("boom");
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
+    void stop_duringACommandThatOutlastsItsTimeout_waitsForIt() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
+            Member leader = cluster.leader();
+            CountDownLatch beginAndEnd = new CountDownLatch(2);
+            leader.state.onApply = value -> {
+                beginAndEnd.countDown();
+                long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(13);
+                while (System.nanoTime() - endNanos < 0) {
+                    Thread.onSpinWait();
+                }
+                beginAndEnd.countDown();
+            };
+            var unused = leader.propose("long");
+            await().atMost(TestCluster.TIMEOUT).until(() -> beginAndEnd.getCount() < 2);
+
+            leader.group.close();
+
+            assertThat(beginAndEnd.getCount()).isZero();
         }
     }
 
