@@ -141,7 +141,7 @@ public final class FakeNode
     public volatile long lastMaxExtensionNanos;
 
     /** Tokens that a test hands out, and passwords that cost little. */
-    public final SimpleTokens tokens = new SimpleTokens(Duration.ofMinutes(5), System::nanoTime);
+    public final SimpleTokens tokens = new SimpleTokens(Duration.ofMinutes(5), System::nanoTime, this::heaps);
 
     public volatile AuthenticationMethods authentication =
             new AuthenticationMethods(tokens, new PasswordHasher(4, TestAdmission.control()), false);
@@ -366,7 +366,7 @@ public final class FakeNode
     @Override
     public synchronized CompletableFuture<CommandResult> propose(
             Command.Builder command, ClientId client, long deadlineNanos, long maxExtensionNanos) {
- lastMaxExtensionNanos = maxExtensionNanos;
+        lastMaxExtensionNanos = maxExtensionNanos;
         lastDeadlineNanos = deadlineNanos;
         proposed.add(command.build());
         CompletableFuture<CommandResult> future = new CompletableFuture<>();

@@ -12,6 +12,7 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.Main;
+import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeFlags;
@@ -330,7 +331,8 @@ final class SmallestMember implements AutoCloseable {
 
     private final class Listener implements ApplyListener {
         private final LeaseClock leases = new LeaseClock(() -> 0);
-        private final SimpleTokens tokens = new SimpleTokens(Duration.ofMinutes(5), () -> 0);
+        private final SimpleTokens tokens = new SimpleTokens(
+                Duration.ofMinutes(5), () -> 0, () -> new MemberHeaps(MemberHeaps.Heap.assumed(""), List.of()));
 
         @Override
         public LeaseListener leases() {

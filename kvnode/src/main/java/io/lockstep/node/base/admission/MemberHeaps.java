@@ -17,6 +17,10 @@ public record MemberHeaps(Heap own, List<Heap> others) {
             return new Heap(member, MemoryPlan.SMALLEST.heapBytes(), MemoryPlan.SMALLEST.limitBytes(), false);
         }
 
+        private int reduced(int full) {
+            return new MemoryPlan(limitBytes, bytes, 0, 0).reduced(full);
+        }
+
         /** Names the member and its size, for an error message. */
         public String describe() {
             return reported
@@ -31,6 +35,14 @@ public record MemberHeaps(Heap own, List<Heap> others) {
                             + "m in LOCKSTEP_JVM_OPTIONS"
                     : "start or remove that member";
         }
+    }
+
+    /** Returns the lowest {@link MemoryPlan#reduced} limit of this member and those that have reported their sizes. */
+    public int reduced(int full) {
+        return others.stream()
+                .filter(Heap::reported)
+                .mapToInt(other -> other.reduced(full))
+                .reduce(own.reduced(full), Math::min);
     }
 
     /**

@@ -44,7 +44,7 @@ final class BackgroundTasksStage {
                 clocks,
                 migrator,
                 ArchiverFactory.start(context, storage, replication));
-        replication.heaps = maintenanceTasks.heaps::heaps;
+        storage.heaps = maintenanceTasks.heaps::heaps;
         members = new MembershipAdapter(storage, replication, config.limits().maxLearners(), maintenanceTasks.heaps);
         parts.opened(new MembershipReconciler(members)).start();
         replication.group.answerJoins(new JoinRequestHandler(config, storage, replication)::answer);

@@ -1,6 +1,6 @@
 package io.lockstep.node.boot.wiring;
 
-import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.version.Version;
@@ -34,6 +34,7 @@ import io.lockstep.node.state.apply.StateConfig;
 import io.lockstep.node.state.apply.StateLimits;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Translates the settings of the node into the configuration of each part. */
@@ -113,16 +114,19 @@ final class ComponentConfigs {
     }
 
     static AuthenticationMethods authentication(
-            NodeConfig config, JwtTokens.Issuers issuers, MaintenanceClock clock, AdmissionControl admission) {
-        AuthSettings auth = config.auth();
+            StartupContext context, JwtTokens.Issuers issuers, Supplier<MemberHeaps> heaps) {
+        AuthSettings auth = context.config().auth();
         return new AuthenticationMethods(
-                tokens(auth, issuers, clock), new PasswordHasher(auth.bcryptCost(), admission), auth.clientCertAuth());
+                tokens(auth, issuers, context.clock(), heaps),
+                new PasswordHasher(auth.bcryptCost(), context.admission()),
+                auth.clientCertAuth());
     }
 
-    private static AuthTokenProvider tokens(AuthSettings auth, JwtTokens.Issuers issuers, MaintenanceClock clock) {
+    private static AuthTokenProvider tokens(
+            AuthSettings auth, JwtTokens.Issuers issuers, MaintenanceClock clock, Supplier<MemberHeaps> heaps) {
         TokenSettings tokens = auth.tokens();
         if (tokens.signMethod().isEmpty()) {
-            return new SimpleTokens(auth.tokenIdle(), clock::nanoTime);
+            return new SimpleTokens(auth.tokenIdle(), clock::nanoTime, heaps);
         }
         try {
             JwtKeys keys = JwtKeys.load(

@@ -2,7 +2,6 @@ package io.lockstep.node.boot.wiring;
 
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.ClientId;
-import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.boot.metrics.RaftGroupMetrics;
@@ -41,7 +40,6 @@ import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.site.SiteRecord;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Supplier;
 
 /** The second stage of a node's start: the write path, the read gate, lease expiry, and the Raft group below them. */
 final class ReplicationStage {
@@ -69,9 +67,6 @@ final class ReplicationStage {
     final LeaderChangeNotifier leadership;
     final RaftStateMachineAdapter stateMachine;
     final RaftGroup group;
-
-    /** Set by the starting thread once the members exchange their sizes, and read by any other. */
-    volatile Supplier<MemberHeaps> heaps = () -> new MemberHeaps(MemberHeaps.Heap.assumed(""), List.of());
 
     ReplicationStage(StartupContext context, StorageStage storage) throws IOException, RaftStartException {
         long startNanos = System.nanoTime();
@@ -109,7 +104,7 @@ final class ReplicationStage {
                 bootstrap.level(),
                 storage::level,
                 clock,
-                new StandbyCapacity(storage.leaseClock::leases, () -> heaps.get()));
+                new StandbyCapacity(storage.leaseClock::leases, () -> storage.heaps.get()));
         localSiteContext = new LocalSiteContext(siteSetup, storage::view, proposer::propose, clientLoops::any);
         leadershipGuard = parts.opened(new SiteLeadershipGuard(localSiteContext, site, gate::awaitCluster));
         boundRefresher = new StalenessBoundRefresher(gate, bound);

@@ -1,5 +1,6 @@
 package io.lockstep.node.boot.wiring;
 
+import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.boot.metrics.StateMetrics;
 import io.lockstep.node.boot.ports.NodeTls;
@@ -24,6 +25,8 @@ import io.lockstep.node.state.mvcc.ReadView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The first stage of a node's start: its data directory, its identity, the replicated state, and the components that
@@ -44,6 +47,9 @@ final class StorageStage {
     final ReplicatedState state;
     final DataDisks disks;
 
+    /** Set by the starting thread once the members exchange their sizes, and read by any other. */
+    volatile Supplier<MemberHeaps> heaps = () -> new MemberHeaps(MemberHeaps.Heap.assumed(""), List.of());
+
     StorageStage(StartupContext context, boolean isLost) throws IOException, RaftStartException {
         NodeConfig config = context.config();
         CloseableStack parts = context.parts();
@@ -60,7 +66,7 @@ final class StorageStage {
         identity = NodeIdentity.of(config, tls.peer(), isLost);
         completionExecutors = parts.opened(new CompletionExecutors());
         authentication = ComponentConfigs.authentication(
-                config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), clock, context.admission());
+                context, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), () -> heaps.get());
         parts.opened(authentication.passwords());
         watches = parts.opened(new WatchHub(ComponentConfigs.watches(config), this::view));
         events = new ApplyEventDispatcher(

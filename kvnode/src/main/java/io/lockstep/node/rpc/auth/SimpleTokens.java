@@ -4,7 +4,7 @@ import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.auth.User;
-import io.lockstep.node.base.admission.MemoryPlan;
+import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.auth.Principal;
@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +29,11 @@ import org.jspecify.annotations.Nullable;
  * thread adds.
  */
 public final class SimpleTokens implements AuthTokenProvider {
-    /** Above this number the user with the most tokens loses its least recently used one. Each takes 220 bytes. */
-    static final int MAX_TOKENS = MemoryPlan.ofThisProcess().reduced(100_000);
+    /**
+     * Above this number the user with the most tokens loses its least recently used one. Each takes 220 bytes, so a
+     * small member lowers the number for all.
+     */
+    static final int MAX_TOKENS = 100_000;
 
     private static final int LETTERS = 24;
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
@@ -37,6 +41,7 @@ public final class SimpleTokens implements AuthTokenProvider {
     private final SecureRandom random = new SecureRandom();
     private final long idleNanos;
     private final LongSupplier nanoTime;
+    private final Supplier<MemberHeaps> heaps;
     /** The tokens by hash, least recently used first. Guarded by itself. */
     private final Map<ByteString, Known> byHash = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -72,7 +77,8 @@ public final class SimpleTokens implements AuthTokenProvider {
         }
     }
 
-    public SimpleTokens(Duration idle, LongSupplier nanoTime) {
+    public SimpleTokens(Duration idle, LongSupplier nanoTime, Supplier<MemberHeaps> heaps) {
+        this.heaps = heaps;
         this.idleNanos = idle.toNanos();
         this.nanoTime = nanoTime;
     }
@@ -113,7 +119,9 @@ public final class SimpleTokens implements AuthTokenProvider {
         synchronized (byHash) {
             if (event instanceof AuthEvent.LoggedIn in) {
                 dropIdle();
-                if (byHash.size() >= MAX_TOKENS) {
+                // After a small member has joined, the table shrinks by one token with each log-in.
+                int limit = heaps.get().reduced(MAX_TOKENS);
+                for (int dropped = 0; dropped < 2 && byHash.size() >= limit; dropped++) {
                     drop(Collections.max(byUser.values(), Comparator.comparingInt(Set::size))
                             .iterator()
                             .next());

@@ -3,17 +3,21 @@ package io.lockstep.node.rpc.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.auth.KnownUsers;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.auth.Principal;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SimpleTokensTest {
     private long nowNanos;
+    private MemberHeaps heaps = new MemberHeaps(
+            new MemberHeaps.Heap("large", 448 << 20, 8L << 30, true), List.of(MemberHeaps.Heap.assumed("absent")));
     private final Permissions users = KnownUsers.at(7, "ann", "ann's", "bob", "bob's", "one more", "another's");
-    private final SimpleTokens tokens = new SimpleTokens(Duration.ofSeconds(300), () -> nowNanos);
+    private final SimpleTokens tokens = new SimpleTokens(Duration.ofSeconds(300), () -> nowNanos, () -> heaps);
 
     private String logIn(String user) {
         SimpleTokens.NewToken token = tokens.generate();
@@ -81,5 +85,18 @@ class SimpleTokensTest {
 
         assertThat(tokens.principal(second, users).user())
                 .isSameAs(tokens.principal(first, users).user());
+    }
+
+    @Test
+    void tokens_afterASmallMemberHasJoined_shrinkToItsLimit() {
+        for (int i = 0; i < 27_000; i++) {
+            if (i == 26_000) {
+                heaps = new MemberHeaps(
+                        heaps.own(), List.of(new MemberHeaps.Heap("small", 192 << 20, 512 << 20, true)));
+            }
+            tokens.onEvent(new AuthEvent.LoggedIn("ann", ByteString.copyFromUtf8("token " + i), ByteString.EMPTY));
+        }
+
+        assertThat(tokens.size()).isEqualTo(25_581);
     }
 }
