@@ -1,5 +1,7 @@
 package io.lockstep.node.raft;
 
+import com.google.common.base.Throwables;
+import io.lockstep.node.base.admission.HeapTooSmallException;
 import io.lockstep.node.base.loops.DaemonThreads;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,10 @@ final class GroupLifecycle implements FatalErrorListener {
     /** Stops the node in the background and notifies the owner, if this is the first error. Any thread. */
     @Override
     public void onFatal(String what, @Nullable Throwable cause) {
+        if (cause != null && Throwables.getRootCause(cause) instanceof HeapTooSmallException small) {
+            onFatal(String.valueOf(small.getMessage()), null); // a stack trace would hide the advice
+            return;
+        }
         if (!phase.compareAndSet(Phase.OPEN, Phase.FAILED)) {
             return;
         }

@@ -7,7 +7,7 @@ public enum ResidentTable {
     /** Users, roles and permissions, counted in the bytes that they take on the heap. */
     USERS;
 
-    private static final long HEAP_BYTES_PER_LEASE = 512;
+    static final long HEAP_BYTES_PER_LEASE = 512;
     /** The part of any heap that users get no share of, unless the heap is below the supported size. */
     private static final long RESERVED_BYTES = 128 << 20;
 

@@ -3,6 +3,7 @@ package io.lockstep.node.boot.wiring;
 import com.google.common.base.Throwables;
 import io.grpc.Channel;
 import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.HeapTooSmallException;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.boot.ports.PortSecurityWarnings;
 import io.lockstep.node.config.HostPort;
@@ -158,6 +159,7 @@ public final class Node implements AutoCloseable {
         public boolean isFinal() {
             return Throwables.getCausalChain(this).stream()
                     .anyMatch(cause -> (cause instanceof RaftStartException refusal && refusal.isFinal())
+                            || cause instanceof HeapTooSmallException
                             || (cause instanceof StorageException storage && storage.isDamage()));
         }
     }
@@ -168,7 +170,7 @@ public final class Node implements AutoCloseable {
             return new Node(config, host);
         } catch (FileSystemException | UncheckedIOException e) {
             throw new NotStarted(ExceptionMessages.of(e), e);
-        } catch (IOException | RaftStartException | StateOpenException | StorageException e) {
+        } catch (IOException | RaftStartException | StateOpenException | StorageException | HeapTooSmallException e) {
             throw new NotStarted(String.valueOf(e.getMessage()), e);
         }
     }

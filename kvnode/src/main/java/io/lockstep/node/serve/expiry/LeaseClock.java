@@ -1,5 +1,6 @@
 package io.lockstep.node.serve.expiry;
 
+import io.lockstep.node.base.admission.HeapTooSmallException;
 import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.admission.ResidentTable;
 import io.lockstep.node.state.lease.Lease;
@@ -23,7 +24,14 @@ public final class LeaseClock implements LeaseListener {
     /** An outage that continues is reported tick by tick, in steps below this. */
     private static final long LONG_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /**
+     * With less heap for each lease, they fill two thirds of it, and the member stops. The smallest heap then has 2.1
+     * million, which 0.6.0 can't hold in its 448 MiB.
+     */
+    private static final long MIN_HEAP_BYTES_PER_LEASE = 96;
+
     private final LongSupplier nanoTime;
+    private final long heapBytes;
 
     /** Guarded by this, as are the next three fields. */
     private final LeaseDeadlines deadlines = new LeaseDeadlines();
@@ -33,7 +41,12 @@ public final class LeaseClock implements LeaseListener {
     private long graceNanos;
 
     public LeaseClock(LongSupplier nanoTime) {
+        this(nanoTime, MemoryPlan.ofThisProcess().heapBytes());
+    }
+
+    LeaseClock(LongSupplier nanoTime, long heapBytes) {
         this.nanoTime = nanoTime;
+        this.heapBytes = heapBytes;
     }
 
     /** The time by which leases age. It never runs faster than the monotonic clock. */
@@ -64,21 +77,29 @@ public final class LeaseClock implements LeaseListener {
         if (leases() > 0) {
             retain(all);
         }
-        long heapBytes = MemoryPlan.ofThisProcess().heapBytes();
         long count = 0;
-        boolean warned = false;
         for (Lease lease : all) {
-            load(lease);
-            count++;
-            // Warn during the load, since the rest may not fit.
-            if (!warned && ResidentTable.LEASES.hasOutgrown(heapBytes, count)) {
-                warned = true;
-                LOG.warn(
-                        "there are more leases than the {} that a heap of {} MiB is meant for, so no more are granted:"
-                                + " give this member more memory, and raise -Xmx in LOCKSTEP_JVM_OPTIONS",
-                        ResidentTable.LEASES.capacity(heapBytes),
-                        heapBytes >> 20);
+            if (fits(++count)) {
+                load(lease);
             }
+        }
+        requireFits(count);
+        if (ResidentTable.LEASES.hasOutgrown(heapBytes, count)) {
+            LOG.warn(
+                    "there are more leases than the {} that a heap of {} MiB is meant for, so no more are granted:"
+                            + " give this member more memory, and raise -Xmx in LOCKSTEP_JVM_OPTIONS",
+                    ResidentTable.LEASES.capacity(heapBytes),
+                    heapBytes >> 20);
+        }
+    }
+
+    private boolean fits(long leases) {
+        return leases * MIN_HEAP_BYTES_PER_LEASE <= heapBytes;
+    }
+
+    private void requireFits(long leases) {
+        if (!fits(leases)) {
+            throw new HeapTooSmallException(leases, heapBytes);
         }
     }
 
@@ -105,6 +126,7 @@ public final class LeaseClock implements LeaseListener {
                 .remainingNanos(lease.id(), nowNanos)
                 .ifPresent(left -> reconnects.onRenewal(lease.ttlSeconds(), left, nowNanos));
         deadlines.begins(lease, nowNanos);
+        requireFits(deadlines.size());
     }
 
     @Override

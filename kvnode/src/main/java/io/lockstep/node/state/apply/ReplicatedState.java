@@ -63,7 +63,7 @@ public final class ReplicatedState implements AutoCloseable {
         OpenStateDatabase state;
         try {
             state = databases.openOrCreate();
-            dependencies.listener().leases().loaded(state.leases());
+            loadLeases(dependencies.listener(), state);
         } catch (RuntimeException e) {
             databases.close();
             throw e;
@@ -72,6 +72,15 @@ public final class ReplicatedState implements AutoCloseable {
         this.housekeeping = new StateHousekeeping(dependencies, views, background);
         this.applier = new Applier(dependencies, state, views, housekeeping);
         housekeeping.compactTo(state, state.revisions().compact());
+    }
+
+    private static void loadLeases(ApplyListener listener, OpenStateDatabase state) {
+        try {
+            listener.leases().loaded(state.leases());
+        } catch (RuntimeException e) {
+            state.close();
+            throw e;
+        }
     }
 
     /**
