@@ -222,9 +222,9 @@ public final class SharedPrefixSetup {
                 throw new Refused(label + " is a standby or has been superseded, so it accepts no writes: share the"
                         + " prefix with the site that leads");
             }
-            SiteSharingStatus status = read(label, urls.isEmpty() ? advertised(caller) : urls);
+            SiteSharingStatus status = read(label, urls);
             awaitLevel(label, caller);
-            return status;
+            return urls.isEmpty() ? read(label, awaitAdvertised(caller)) : status;
         } catch (ClientException failed) {
             if (failed.code() == Status.Code.UNIMPLEMENTED) {
                 throw new Refused(label + " can't share a prefix: it is an etcd, or a Lockstep older than 0.3.0,"
@@ -247,6 +247,17 @@ public final class SharedPrefixSetup {
             }
             pause();
         }
+    }
+
+    /** A member publishes its URLs a moment after it begins to serve. */
+    private List<String> awaitAdvertised(RpcCaller caller) {
+        long startNanos = System.nanoTime();
+        List<String> urls = advertised(caller);
+        while (urls.isEmpty() && System.nanoTime() - startNanos < SETTLE_NANOS) {
+            pause();
+            urls = advertised(caller);
+        }
+        return urls;
     }
 
     private static List<String> advertised(RpcCaller caller) {
