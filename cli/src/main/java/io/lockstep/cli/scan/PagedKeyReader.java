@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KeyRange;
@@ -58,11 +59,24 @@ public final class PagedKeyReader {
                 .setMinRevision(revision); // any member with this revision may answer; etcd ignores the field
     }
 
+    /** Returns whether a committed revision is not compacted. The user must be allowed to read the key. */
+    public static boolean isReadable(KvClient client, long revision, ByteString key) {
+        try {
+            InterruptibleWait.await(client.raw()
+                    .range(at(revision, KeyRange.single(key)).setCountOnly(true).build()));
+            return true;
+        } catch (ClientException failed) {
+            if (ErrorExplainer.isCompacted(failed)) {
+                return false;
+            }
+            throw failed;
+        }
+    }
+
     private CompletableFuture<RangeResponse> ask() {
         KeyRange part = KeyRange.between(paginator.from(), isLastPart() ? end : paginator.end());
         int maxBytes = pageSize.keys() > 1 ? MAX_PAGE_BYTES : Integer.MAX_VALUE;
-        return client.raw()
-                .page(at(revision, part).setLimit(pageSize.keys()).build(), maxBytes);
+        return client.raw().page(at(revision, part).setLimit(pageSize.keys()).build(), maxBytes);
     }
 
     private boolean isLastPart() {

@@ -56,7 +56,7 @@ final class DeletionHistorySearch {
             return;
         }
         WatchResponse end = read(keys, first, newest);
-        if (end.getCompactRevision() > first && (end.getCancelReason().isEmpty() || keys.size() == 1)) {
+        if (end.getCompactRevision() > first && (keys.size() == 1 || !endsAtLargeRevision(end, keys.get(0)))) {
             compactRevision = Math.max(compactRevision, end.getCompactRevision());
             search(keys, end.getCompactRevision(), newest);
         } else if (end.getCanceled() && keys.size() > 1) {
@@ -66,6 +66,12 @@ final class DeletionHistorySearch {
         } else if (end.getCanceled()) {
             throw new CommandFailed("nothing was written: the site's history can't be read: " + end.getCancelReason());
         }
+    }
+
+    /** Releases up to 0.6.0 give no reason. But unlike after a compaction, the revision before it can still be read. */
+    private boolean endsAtLargeRevision(WatchResponse end, ByteString key) {
+        long before = end.getCompactRevision() - 2;
+        return !end.getCancelReason().isEmpty() || (before > 0 && PagedKeyReader.isReadable(site, before, key));
     }
 
     /** Returns the last answer, which says whether the site has ended the watch. */

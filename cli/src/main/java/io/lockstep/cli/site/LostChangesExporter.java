@@ -6,7 +6,6 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.Event.EventType;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.cli.output.LostChange;
@@ -21,7 +20,6 @@ import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
-import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -128,7 +126,8 @@ final class LostChangesExporter {
         // The watch starts one revision early: the changes at the compact revision have no previous values.
         for (long from = after; listed < newest; from = listed + 1) {
             long compacted = watch(from, newest);
-            if (compacted > 0 && (compacted > listed + 2 || !isReadable(listed))) {
+            if (compacted > 0
+                    && (compacted > listed + 2 || !PagedKeyReader.isReadable(site, listed, PagedKeyReader.ZERO))) {
                 if (listed > after) {
                     throw compactedMeanwhile();
                 }
@@ -154,20 +153,6 @@ final class LostChangesExporter {
             }
         }
         return 0;
-    }
-
-    private boolean isReadable(long revision) {
-        try {
-            InterruptibleWait.await(site.raw()
-                    .range(PagedKeyReader.at(revision, KeyRange.single(PagedKeyReader.ZERO))
-                            .build()));
-            return true;
-        } catch (ClientException failed) {
-            if (ErrorExplainer.isCompacted(failed)) {
-                return false;
-            }
-            throw failed;
-        }
     }
 
     /** Lists a revision by comparing its keys with those before. Each line names the total, so that takes two passes. */

@@ -9,11 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.WatchResponse;
 import io.lockstep.cli.KvRun;
 import io.lockstep.cli.output.LostChange;
 import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
+import io.lockstep.fixtures.RewrittenAnswers;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.Join;
@@ -258,6 +260,31 @@ final class SiteReplayTest {
 
         assertThat(replay(list)).isEqualTo(done("3 changes: 3 written, 0 already there, 0 skipped, 0 in conflict"));
         assertThat(replay(list)).isEqualTo(done("3 changes: 0 written, 3 already there, 0 skipped, 0 in conflict"));
+    }
+
+    @Test
+    void searchAndHistory_largeRevisionWithoutAReason_doNotTakeItForCompacted() {
+        List<ByteString> keys = List.of(ByteString.copyFromUtf8("a"), ByteString.copyFromUtf8("b"));
+        keys.forEach(key -> site.put(key, key).join());
+        long deletion = site.delete(KeyRange.prefix("")).join().getHeader().getRevision();
+        var asInOldReleases = new RewrittenAnswers<>(
+                WatchResponse.class,
+                answer -> answer.getEventsCount() < 2
+                        ? answer
+                        : answer.toBuilder()
+                                .clearEvents()
+                                .setCanceled(true)
+                                .setCompactRevision(deletion + 1)
+                                .build());
+
+        try (KvClient old = KvClient.builder()
+                .endpoints(cluster.endpoint(0))
+                .interceptors(asInOldReleases)
+                .build()) {
+            assertThat(new DeletionHistorySearch(old, keys, deletion).found()).hasSameElementsAs(keys);
+            assertThatThrownBy(() -> old.keys().history(KeyRange.prefix(""), deletion, 0, change -> {}))
+                    .hasMessageContaining("start at revision " + (deletion + 1));
+        }
     }
 
     @Test
