@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # The memory plan: how a process divides its memory limit. bin/kv reads this file, because most sizes must be known before Java
-# starts. The class MemoryPlan logs the result, and sizes the node's budgets by it. All sizes are in MiB.
+# starts. The class MemoryPlan logs the result, and sizes the node's budgets by it. All sizes are in MiB. The same walk through the
+# cgroups finds the CPU limit, which decides how Java compiles.
 #
 #   limit   heap   direct buffers   RocksDB   left for the JVM, other native code and a command
 #     512    192         64            64       192
@@ -26,6 +27,12 @@ lower_limit_to() { # size
   if to_mib "$1" && [ "$mib" -le "${limit:-$mib}" ]; then limit=$mib; fi
 }
 
+# Ignores "max" and -1, which mean no limit.
+lower_millicores_to() { # quota, period
+  case $1,$2 in [!1-9]* | *, | *,0* | *[!0-9,]*) return ;; esac
+  [ $(($1 * 1000 / $2)) -ge "${millicores:-1000}" ] || millicores=$(($1 * 1000 / $2))
+}
+
 # The limits of all parents count too. In a container, the mount may begin below the root of the hierarchy.
 read_cgroup() { # the process's cgroup, the cgroup that is mounted, the mount point
   case $1/ in
@@ -38,18 +45,23 @@ read_cgroup() { # the process's cgroup, the cgroup that is mounted, the mount po
     for file in memory.max memory.high memory.limit_in_bytes; do
       [ -r "$3$group/$file" ] && read -r value < "$3$group/$file" && lower_limit_to "$value"
     done
+    [ -r "$3$group/cpu.max" ] && read -r quota period < "$3$group/cpu.max" && lower_millicores_to "$quota" "$period"
+    [ -r "$3$group/cpu.cfs_quota_us" ] && [ -r "$3$group/cpu.cfs_period_us" ] && read -r quota < "$3$group/cpu.cfs_quota_us" &&
+      read -r period < "$3$group/cpu.cfs_period_us" && lower_millicores_to "$quota" "$period"
     [ -n "$group" ] || break
     group=${group%/*}
   done
 }
 
 # Sets limit: the least of the machine's memory and the cgroups' limits, or nothing on a system without /proc.
+# Sets millicores if the cgroups allow less than one core.
 find_limit() {
-  limit='' v1='' v2=''
+  limit='' millicores='' v1='' v1_cpu='' v2=''
   [ -r /proc/meminfo ] && read -r _ value _ < /proc/meminfo && lower_limit_to "${value}k"
   [ -r /proc/self/cgroup ] && [ -r /proc/self/mountinfo ] || return 0
   while IFS=: read -r _ controllers group; do
     case ,$controllers, in *,memory,*) v1=$group ;; ,,) v2=$group ;; esac
+    case ,$controllers, in *,cpu,*) v1_cpu=$group ;; esac
   done < /proc/self/cgroup
   while read -r _ _ _ mounted mount details; do
     case $details, in
@@ -60,6 +72,7 @@ find_limit() {
         [ -r "$mount/memory.stat" ] && while read -r name value; do
           [ "$name" = hierarchical_memory_limit ] && lower_limit_to "$value"
         done < "$mount/memory.stat" ;;
+      *' - cgroup '*[\ ,]cpu,*) read_cgroup "$v1_cpu" "$mounted" "$mount" ;;
     esac
   done < /proc/self/mountinfo
 }
@@ -104,6 +117,10 @@ plan_memory() { # the user's options
   read_given_sizes ${from_files-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} $1 ${_JAVA_OPTIONS-}
   [ -n "$limit" ] || return 0
   planned=-Dlockstep.memory.limitMiB=$limit
+  # The optimising compiler needs some 20 s of CPU time, and under a limit its low priority does not protect the calls.
+  [ -z "$millicores" ] || planned="$planned -XX:TieredStopAtLevel=1"
+  # With stored profiles, Java would also compile all that the rehearsal has used, before it is needed.
+  [ -z "$millicores" ] || [ ! -r "${cache-}/node.aot" ] || planned="$planned -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
   # glibc has up to eight arenas for each core of the machine, and each keeps what was freed in it.
   [ "$limit" -gt 4096 ] || export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-$((limit < smallest_limit ? 2 : limit / 256))}"
   [ "$limit" -lt $full_limit ] || return 0

@@ -61,6 +61,12 @@ final class LauncherMemoryTest {
         write("proc/meminfo", "MemTotal:  " + mebibytes * 1024 + " kB");
     }
 
+    private void mount(String cgroup, String mounted, String controllersOfV1) throws IOException {
+        String type = cgroup.startsWith("0") ? "cgroup2 cgroup2 rw" : "cgroup cgroup rw," + controllersOfV1;
+        write("proc/self/cgroup", cgroup);
+        write("proc/self/mountinfo", "40 36 0:36 " + mounted + " " + home + "/cgroup rw shared:1 - " + type);
+    }
+
     private void run(String program, String... words) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(home + "/bin/" + program).redirectErrorStream(true);
         builder.command().addAll(List.of(words));
@@ -116,13 +122,30 @@ final class LauncherMemoryTest {
     })
     void node_inACgroup_findsItsLimit(String cgroup, String mounted, String file, String value, String limit)
             throws Exception {
-        String type = cgroup.startsWith("0") ? "cgroup2 cgroup2 rw" : "cgroup cgroup rw,memory";
-        write("proc/self/cgroup", cgroup);
-        write("proc/self/mountinfo", "40 36 0:36 " + mounted + " " + home + "/cgroup rw shared:1 - " + type);
+        mount(cgroup, mounted, "memory");
         write("cgroup/" + file, value);
         run("etcd", "--name=a");
 
         assertThat(settings).containsEntry("limitMiB", limit);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0::/a/b, a/cpu.max, 25000 100000, '', 1",
+        "0::/a, a/cpu.max, 100000 100000, '', 4",
+        "0::/a, a/cpu.max, max 100000, '', 4",
+        "0::/a, a/cpu.max, 25000 100000, -XX:TieredStopAtLevel=4, 4",
+        "'2:cpu,cpuacct:/a', a/cpu.cfs_quota_us, 50000, '', 1",
+        "'2:cpu,cpuacct:/a', a/cpu.cfs_quota_us, -1, '', 4"
+    })
+    void node_withLessThanOneCore_hasOnlyTheQuickCompiler(
+            String cgroup, String file, String value, String options, String level) throws Exception {
+        mount(cgroup, "/", "cpu,cpuacct");
+        write("cgroup/a/cpu.cfs_period_us", "100000");
+        write("cgroup/" + file, value);
+        variables.put("JAVA_TOOL_OPTIONS", options);
+        run("kv", "node");
+        assertThat(settings).containsEntry("TieredStopAtLevel", level);
     }
 
     @Test
