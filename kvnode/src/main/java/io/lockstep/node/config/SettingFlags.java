@@ -1,6 +1,6 @@
 package io.lockstep.node.config;
 
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command
 public final class SettingFlags {
     private final List<Setting<?>> settings;
-    private final Map<Setting<?>, OptionSpec> options = new LinkedHashMap<>();
+    private final Map<String, OptionSpec> options = new HashMap<>();
 
     public SettingFlags(List<Setting<?>> settings) {
         this.settings = List.copyOf(settings);
@@ -29,7 +29,7 @@ public final class SettingFlags {
     private void addTo(CommandSpec command) {
         for (Setting<?> setting : settings) {
             OptionSpec option = option(setting);
-            options.put(setting, option);
+            options.put(setting.name(), option);
             command.addOption(option);
         }
     }
@@ -50,7 +50,7 @@ public final class SettingFlags {
 
     /** Returns the value that was given, or empty. Call it only after the arguments were parsed. */
     public <T> Optional<T> given(Setting<T> setting) {
-        OptionSpec option = options.get(setting);
+        OptionSpec option = options.get(setting.name());
         if (option == null) {
             throw new IllegalArgumentException("--" + setting.name() + " is not an option of this command");
         }

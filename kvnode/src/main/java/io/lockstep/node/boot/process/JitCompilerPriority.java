@@ -10,16 +10,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lowers the priority of Java's optimising JIT compiler on Linux. It needs some 20 s of CPU time after a node's start,
- * and calls would otherwise wait for it on a small machine.
+ * Lowers the priority of Java's optimising JIT compiler on Linux. It needs some 20 s of CPU time from a node's first
+ * moment on, and the start and the calls would otherwise wait for it on a small machine.
  *
  * <p>Java's own flags would also lower the priority of the quick compiler, whose work is urgent. The lowest priority is
  * no better: the node then stalls while it waits for a compiler thread that gets no CPU time.
  */
-final class JitCompilerPriority {
+public final class JitCompilerPriority {
     private static final Path THREADS = Path.of("/proc/self/task");
     private static final int NICER_BY = 10;
     private static final int NICEST = 19;
@@ -29,15 +30,23 @@ final class JitCompilerPriority {
 
     private JitCompilerPriority() {}
 
-    /** Does not block. {@code node.jvm} makes Java start all compiler threads at once, so one scan finds them all. */
-    static void lower() {
+    /** Does not block. {@code node.jvm} makes Java start all compiler threads at once, so one scan finds them all.
+     *
+     * @return logs a failure; run it once the log is configured
+     */
+    public static Runnable lower() {
+        CompletableFuture<String> trouble = new CompletableFuture<>();
         if (Files.isDirectory(THREADS)) {
-            DaemonThreads.newThread(JitCompilerPriority::renice, "lockstep-compiler-priority")
+            DaemonThreads.newThread(() -> renice(trouble), "lockstep-compiler-priority")
                     .start();
         }
+        return () -> {
+            var unused = trouble.thenAccept(why -> LoggerFactory.getLogger(JitCompilerPriority.class)
+                    .info("Java's compiler keeps its priority, so the first calls may be slower: {}", why));
+        };
     }
 
-    private static void renice() {
+    private static void renice(CompletableFuture<String> trouble) {
         try {
             List<String> arguments = arguments(THREADS);
             if (!arguments.isEmpty()) {
@@ -52,10 +61,7 @@ final class JitCompilerPriority {
                 }
             }
         } catch (IOException e) {
-            LoggerFactory.getLogger(JitCompilerPriority.class)
-                    .info(
-                            "Java's compiler keeps its priority, so the first calls may be slower: {}",
-                            ExceptionMessages.of(e));
+            trouble.complete(ExceptionMessages.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -70,6 +70,7 @@ public class NodeProcess implements Callable<Integer> {
     @Mixin
     private final NodeFlags flags;
 
+    private Runnable onStarted = () -> {};
     private SettingSources sources = SettingSources.none();
     private ContainerDataDirFallback containerDataDirFallback = new ContainerDataDirFallback(Map.of(), List.of());
 
@@ -83,9 +84,13 @@ public class NodeProcess implements Callable<Integer> {
         this.flags = new NodeFlags(inPlaceOfEtcd);
     }
 
-    /** Returns the exit code. A usage error is one line on standard error. */
-    public static int run(String... arguments) {
+    /** Returns the exit code. A usage error is one line on standard error.
+     *
+     * @param onStarted runs once the node has started
+     */
+    public static int run(Runnable onStarted, String... arguments) {
         NodeProcess command = new NodeProcess(System.getenv());
+        command.onStarted = onStarted;
         CommandLine line = new CommandLine(command);
         line.setParameterExceptionHandler((e, args) -> refuse(e.getMessage()));
         try {
@@ -165,7 +170,8 @@ public class NodeProcess implements Callable<Integer> {
         Thread stop = new Thread(() -> stop(node), "lockstep-stop");
         Runtime.getRuntime().addShutdownHook(stop);
         SystemdNotifier.reportWhenServing(node, System.getenv());
-        JitCompilerPriority.lower();
+
+        onStarted.run();
         NativeHeapTrimmer.trimPeriodically();
         awaitQuietly(end);
         // This is reached only after a fatal error. The node is not closed, because that may hang on the broken part.

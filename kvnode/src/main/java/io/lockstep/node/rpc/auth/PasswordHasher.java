@@ -33,6 +33,7 @@ public final class PasswordHasher implements AutoCloseable {
     private static final int MAX_WAITING = 16_384;
     private static final long MAX_WAITING_BYTES = MemoryPlan.ofThisProcess().scaled(16 << 20);
 
+    private static final int SALT_AND_HASH_CHARS = 53;
     private static final BCrypt.Version VERSION = BCrypt.Version.VERSION_2A;
 
     private final int cost;
@@ -40,7 +41,7 @@ public final class PasswordHasher implements AutoCloseable {
     private final Budget turns;
     private final PasswordWorkQueue queue;
     /**
-     * The hash of a random password. An unknown user's password is checked against it, so that the rejection takes as
+     * A well-formed hash of no known password. An unknown user's password is checked against it, so that the rejection takes as
      * long as for a known user.
      */
     private final byte[] nobodysHash;
@@ -72,12 +73,9 @@ public final class PasswordHasher implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
         turns = admission.newBudget("log_ins", new BudgetLimits(count, MAX_WAITING, MAX_WAITING_BYTES, TIMEOUT));
         queue = new PasswordWorkQueue(turns, threads);
-        byte[] unguessable = new byte[32];
-        new SecureRandom().nextBytes(unguessable);
-        // Compute a cheap hash and overwrite its cost field, which alone decides how long verifying takes.
-        nobodysHash = BCrypt.with(VERSION).hash(4, unguessable);
-        byte[] digits = (cost < 10 ? "0" + cost : "" + cost).getBytes(StandardCharsets.US_ASCII);
-        System.arraycopy(digits, 0, nobodysHash, 4, 2);
+        // The cost field alone decides how long verifying takes.
+        nobodysHash = ((cost < 10 ? "$2a$0" : "$2a$") + cost + "$" + ".".repeat(SALT_AND_HASH_CHARS))
+                .getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Hashes a password. Fails with PASSWORD_TOO_LONG or TOO_MANY_REQUESTS. */
