@@ -27,6 +27,7 @@ import io.lockstep.node.rpc.port.ClientPortConfig.Address;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -189,11 +190,10 @@ public final class ClientPort implements AutoCloseable {
     /** A connection keeps its last read while a frame is incomplete, so a small member reads less at a time. */
     @SuppressWarnings("deprecation") // netty 4.1 has only this name of the option
     private static void limitReads(NettyServerBuilder builder) {
-        if (MemoryPlan.ofThisProcess().isReduced()) {
-            builder.withChildOption(
-                    ChannelOption.RCVBUF_ALLOCATOR,
-                    new AdaptiveRecvByteBufAllocator(64, 2 << 10, 16 << 10).maxMessagesPerRead(64));
-        }
+        RecvByteBufAllocator sizes = MemoryPlan.ofThisProcess().isReduced()
+                ? new AdaptiveRecvByteBufAllocator(64, 2 << 10, 16 << 10).maxMessagesPerRead(64)
+                : new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(16);
+        builder.withChildOption(ChannelOption.RCVBUF_ALLOCATOR, new TimeSlicedReads(sizes, System::nanoTime));
     }
 
     private Server bind(SocketAddress address, ServerCredentials credentials) throws IOException {
