@@ -33,6 +33,7 @@ public final class OpenCallLimiter {
             ? MemoryPlan.ofThisProcess().budgetedHeapBytes() / 4 / STEP_BYTES
             : Long.MAX_VALUE;
 
+    private final AdmissionControl admission;
     private final int maxUnshared;
     private final Semaphore unshared;
     private final Runnable endUnshared;
@@ -42,6 +43,7 @@ public final class OpenCallLimiter {
     private final Function<RpcCall, Optional<String>> userLookup;
 
     public OpenCallLimiter(int maxCalls, AdmissionControl admission, Function<RpcCall, Optional<String>> userLookup) {
+        this.admission = admission;
         this.maxUnshared = maxCalls / 2;
         this.unshared = new Semaphore(maxUnshared);
         this.endUnshared = unshared::release;
@@ -69,6 +71,11 @@ public final class OpenCallLimiter {
             return null;
         }
         return permit::release;
+    }
+
+    /** Counts the refusal of a call that has waited too long to be read. */
+    public void reportLate(RpcCall call) {
+        admission.report("unread_calls", call.clientId());
     }
 
     /**

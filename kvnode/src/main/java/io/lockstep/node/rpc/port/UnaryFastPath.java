@@ -147,6 +147,13 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
         super.onPingRead(ctx, data);
     }
 
+    @Override
+    public void onPingAckRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
+        if (!connection.onPingAnswered(data)) {
+            super.onPingAckRead(ctx, data);
+        }
+    }
+
     /**
      * Whether the frame holds exactly one uncompressed gRPC message. Its size needs no check, since a frame is smaller
      * than any limit for messages.

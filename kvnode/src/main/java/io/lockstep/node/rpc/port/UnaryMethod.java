@@ -9,6 +9,7 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.auth.Credentials;
+import io.lockstep.node.rpc.http.json.GrpcTimeout;
 import io.lockstep.node.rpc.intake.AdmissionComponents;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,8 @@ record UnaryMethod<Q extends Message, R>(
     }
 
     /**
-     * Starts and counts a call. If too many calls are open, rejects it and returns null.
+     * Starts and counts a call. Rejects it and returns null if too many calls are open, or if it has spent half of its
+     * time in the socket. Its client then learns in time that it was not executed.
      *
      * @param clientNanos the time until the client's deadline; {@link Long#MAX_VALUE} if it has none
      */
@@ -35,7 +37,13 @@ record UnaryMethod<Q extends Message, R>(
         if (connection != null && rpc.mayAnswerInPieces()) {
             call.enableChunkedResponse();
         }
-        Runnable onEnd = components.openCalls().begin(call, metadata);
+        boolean isLate = connection != null
+                && clientNanos != GrpcTimeout.NONE
+                && connection.onCall() > Math.max(0, clientNanos / 2);
+        if (isLate) {
+            components.openCalls().reportLate(call);
+        }
+        Runnable onEnd = isLate ? null : components.openCalls().begin(call, metadata);
         if (onEnd == null) {
             Status tooMany = ErrorMapping.of(KvError.TOO_MANY_REQUESTS);
             metrics.ended(tooMany);
