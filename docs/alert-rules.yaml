@@ -92,9 +92,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.instance }}: {{ if eq $labels.part "loss" }}{{ $value | humanizePercentage }} of its round trips are late{{ else }}its
-            {{ $labels.part }} costs {{ $value | humanizeDuration }}{{ end }}, which is much worse than at the other members
-          description: "\"kv endpoint status\" and lockstep_member_slow_baseline have the others' figure. Check the disk (iostat -x 1) or the link (ping)."
+            {{ $labels.instance }}: {{ if eq $labels.part "cpu" }}it waits for a CPU {{ $value | humanizePercentage }} of the
+            time{{ else }}{{ if eq $labels.part "loss" }}{{ $value | humanizePercentage }} of its round trips are late{{ else }}its
+            {{ $labels.part }} costs {{ $value | humanizeDuration }}{{ end }}, which is much worse than at the other members{{ end }}
+          description: "\"kv endpoint status\" and lockstep_member_slow_baseline have the others' figure. Check the CPU limit, the disk (iostat -x 1) or the link (ping)."
       # Each change stops writes for a second or two.
       - alert: LockstepLeaderChanges
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~"lockstep(-.+)?"}[1h])) > 5

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A follower verifies each entry that arrives, and then computes the same checksum again to append it. So the
  * checksums of the last large arrays are cached. That is safe because nothing changes the data of an entry.
  */
-final class FastChecksumRaftOptions extends RaftOptions {
+class FastChecksumRaftOptions extends RaftOptions {
     private static final ThreadLocal<CRC64> OF_JRAFT = JRaftInternals.get().checksums();
 
     @Override

@@ -3,6 +3,7 @@ package io.lockstep.node.raft;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.lockstep.node.base.admission.MemoryPlan;
+import io.lockstep.node.raft.latency.CpuPressure;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.PeerTransport;
@@ -22,9 +23,27 @@ final class JRaftOptions {
 
     private JRaftOptions() {}
 
-    static RaftOptions raft(RaftConfig config) {
+    /** Sends fewer and so larger requests while a follower is short of CPU. JRaft has one limit for all followers. */
+    private static final class Pipelining extends FastChecksumRaftOptions {
+        private static final int MAX_IN_FLIGHT_IF_SHORT = 3;
+
+        private final CpuPressure cpu;
+
+        Pipelining(CpuPressure cpu) {
+            this.cpu = cpu;
+        }
+
+        @Override
+        public int getMaxReplicatorInflightMsgs() {
+            return Math.min(
+                    super.getMaxReplicatorInflightMsgs(),
+                    cpu.shortVoters() > 0 ? MAX_IN_FLIGHT_IF_SHORT : MAX_IN_FLIGHT);
+        }
+    }
+
+    static RaftOptions raft(RaftConfig config, CpuPressure cpu) {
         long electionMillis = config.electionTimeout().toMillis();
-        RaftOptions options = new FastChecksumRaftOptions();
+        RaftOptions options = new Pipelining(cpu);
         options.setSync(true);
         options.setSyncMeta(true);
         options.setEnableLogEntryChecksum(true);

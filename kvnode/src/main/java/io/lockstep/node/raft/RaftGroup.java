@@ -108,7 +108,7 @@ public final class RaftGroup implements AutoCloseable {
         this.notifier = new CommitIndexNotifier(
                 transport.calls(),
                 view::leadership,
-                view::members,
+                this::membersToNotify,
                 transport::recordSentCommitIndex,
                 this::acceptCommitIndex);
         this.readIndex = new ReadIndex(
@@ -178,6 +178,19 @@ public final class RaftGroup implements AutoCloseable {
             LOG.error("the log failed while it accepted an entry", e);
             proposal.run(new Status(RaftError.UNKNOWN, "%s", e));
         }
+    }
+
+    /** A member that is short of CPU and lacks applied entries learns the commit index with those entries, at no cost. */
+    private GroupMembers membersToNotify() {
+        GroupMembers all = view.members();
+        return transport.cpu().shortVoters() == 0
+                ? all
+                : new GroupMembers(
+                        all.members().stream()
+                                .filter(member -> !transport.cpu().isShort(member.memberId())
+                                        || transport.matchedIndex(member.memberId()) >= state.appliedIndex())
+                                .toList(),
+                        all.removed());
     }
 
     /** See {@link CommitIndexNotifier.Log}. */
@@ -336,6 +349,21 @@ public final class RaftGroup implements AutoCloseable {
         return membership;
     }
 
+    /** See {@link io.lockstep.node.raft.latency.CpuPressure#stretched}. */
+    public long stretched(long millis) {
+        return transport.cpu().stretched(millis);
+    }
+
+    /** Whether commits and read rounds wait for the CPU time of some member. Cheap enough for every batch. */
+    public boolean isShortOfCpu() {
+        return transport.cpu().delaysCommits(view.leadership().leaderId());
+    }
+
+    /** How much longer an answer of the leader may take, because it or this member has lacked CPU time. */
+    public long timeoutExtensionNanos() {
+        return transport.cpu().extensionNanos(view.leadership().leaderId());
+    }
+
     public LatencyMonitor latencies() {
         return watchdog.latencies();
     }
@@ -404,7 +432,7 @@ public final class RaftGroup implements AutoCloseable {
         watchdog.close();
         splitBrainGuard.close();
         if (handOver && running != null) {
-            running.handOver(view);
+            running.handOver(view, transport);
         }
         bootstrapRunner.close();
         life.stopNode();

@@ -4,12 +4,13 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
 import io.lockstep.node.raft.transport.PeerIds;
+import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.RaftRequestDispatcher;
+import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -98,18 +99,24 @@ final class RaftNode {
     }
 
     /**
-     * If this member leads, hands leadership to the most up-to-date member, and waits up to an election timeout for the
-     * transfer.
+     * If this member leads, hands leadership to the most up-to-date voter that it reaches, and waits up to an election timeout until it
+     * knows its successor. JRaft ends this leadership as soon as the transfer begins, when the successor may still lack entries.
      */
-    void handOver(LeaderAndMembersView view) {
-        if (!jraft.isLeader(false)
-                || configuration.lookUpVoters().size() < 2
-                || !jraft.transferLeadershipTo(PeerId.ANY_PEER).isOk()) {
+    void handOver(LeaderAndMembersView view, PeerTransport transport) {
+        Set<PeerAddress> voters = jraft.isLeader(false) ? configuration.lookUpVoters() : Set.of();
+        PeerMember transferee = view.members().members().stream()
+                .filter(member -> voters.contains(member.address()) && transport.isUsable(member.memberId()))
+                .max(Comparator.comparingLong(member -> transport.matchedIndex(member.memberId())))
+                .orElse(null);
+        if (transferee == null || !handOverTo(transferee)) {
             return;
         }
-        long deadlineNanos = System.nanoTime() + config.electionTimeout().toNanos();
+        long deadlineNanos = System.nanoTime()
+                + TimeUnit.MILLISECONDS.toNanos(jraft.getOptions().getElectionTimeoutMs());
         try {
-            while (view.leads() && System.nanoTime() - deadlineNanos < 0) {
+            while ((view.leads() || !view.leadership().isKnown())
+                    && transport.isUsable(transferee.memberId())
+                    && System.nanoTime() - deadlineNanos < 0) {
                 Thread.sleep(5);
             }
         } catch (InterruptedException e) {

@@ -46,7 +46,7 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
 
     @Override
     public RaftNode start() throws RaftStartException {
-        RaftOptions raftOptions = JRaftOptions.raft(config);
+        RaftOptions raftOptions = JRaftOptions.raft(config, transport.cpu());
         GuardedLogStorage log = openLog(raftOptions);
         PeerId self = PeerIds.of(config.me().address());
         SlowDiskElectionNode jraft = new SlowDiskElectionNode(config, self);

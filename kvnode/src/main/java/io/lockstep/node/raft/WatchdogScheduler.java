@@ -5,7 +5,6 @@ import io.lockstep.node.raft.ReplicationWatchdog.PeerProgress;
 import io.lockstep.node.raft.ReplicationWatchdog.Verdict;
 import io.lockstep.node.raft.latency.LatencyMonitor;
 import io.lockstep.node.raft.transport.PeerTransport;
-import io.lockstep.node.raft.transport.ReplicationProgress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +47,7 @@ final class WatchdogScheduler implements AutoCloseable {
         this.timer = newTimer("raft-watchdog-" + context.config().me().idText());
         this.stallTimer = newTimer("raft-stalls-" + context.config().me().idText());
         // The round trips use the event loops of the peer port, which no crowd of clients keeps busy.
-        this.latencies = new LatencyMonitor(context.config(), transport.calls(), timer);
+        this.latencies = new LatencyMonitor(context.config(), transport.calls(), transport.cpu(), timer);
         this.stalls = new StallWatchdog(
                 context, transport, latencies, candidates -> timer.execute(() -> handOverToOneOf(candidates)));
     }
@@ -80,17 +79,10 @@ final class WatchdogScheduler implements AutoCloseable {
     private void handOverToOneOf(List<Long> candidates) {
         RaftNode node = context.lifecycle().running();
         candidates.stream()
-                .max(Comparator.comparingLong(this::matchedIndex))
+                .max(Comparator.comparingLong(transport::matchedIndex))
                 .flatMap(context.view().members()::find)
                 .filter(transferee -> node != null && node.handOverTo(transferee))
                 .ifPresent(transferee -> LOG.info("leadership goes to member {}", transferee.idText()));
-    }
-
-    private long matchedIndex(long memberId) {
-        return transport
-                .progress(memberId)
-                .map(ReplicationProgress::matchedIndex)
-                .orElse(0L);
     }
 
     private void checkReplication() {

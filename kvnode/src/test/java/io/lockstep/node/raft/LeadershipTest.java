@@ -3,10 +3,12 @@ package io.lockstep.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.raft.TestCluster.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +61,34 @@ class LeadershipTest {
             cluster.nodes.stream().filter(node -> node != follower).forEach(Member::stop);
             await().atMost(TIMEOUT).until(() -> !follower.group.leadership().isKnown());
             assertThat(follower.group.leadership().self()).isFalse();
+        }
+    }
+
+    @Test
+    void leader_thatStops_knowsItsSuccessorFirst() throws Exception {
+        try (TestCluster cluster =
+                new TestCluster(directory, 3).withStableLeader().startAll()) {
+            cluster.commit("a");
+            Member leader = cluster.leader();
+            RaftGroup group = leader.group;
+            long term = group.term();
+            leader.stop();
+            assertThat(group.leadership().term()).isEqualTo(term + 1);
+        }
+    }
+
+    @Test
+    @Tag("timing")
+    void leader_whileNoMemberCanListen_stays() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+            cluster.commit("a");
+            long term = cluster.leader().group.term();
+            CountDownLatch busy = new CountDownLatch(1);
+            cluster.nodes.forEach(node -> EventLoops.hold(node.group.sender(), busy));
+            Thread.sleep(2_400);
+            busy.countDown();
+            cluster.commit("b");
+            assertThat(cluster.leader().group.term()).isEqualTo(term);
         }
     }
 

@@ -21,6 +21,9 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -120,6 +123,19 @@ public final class EventLoops implements AutoCloseable {
     /** Returns an executor that uses the event loops in turn. */
     public ScheduledExecutorService any() {
         return group;
+    }
+
+    /** Completes once every loop has run its waiting tasks, and has then looked at its sockets. */
+    public CompletableFuture<Void> nextPoll() {
+        List<CompletableFuture<Void>> polls = new ArrayList<>();
+        for (EventExecutor loop : group) {
+            CompletableFuture<Void> poll = new CompletableFuture<>();
+            polls.add(poll);
+            loop.execute(() -> {
+                var unused = loop.schedule(() -> poll.complete(null), 1, TimeUnit.MILLISECONDS);
+            });
+        }
+        return CompletableFuture.allOf(polls.toArray(CompletableFuture<?>[]::new));
     }
 
     /** Returns the event loop of the calling thread, or null if the thread is not one of these loops. */

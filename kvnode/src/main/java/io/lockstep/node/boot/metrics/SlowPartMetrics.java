@@ -23,7 +23,7 @@ public final class SlowPartMetrics {
                 "lockstep_member_slow",
                 "0 unless this part of this member is much worse than the others'. Then its figure: seconds for a sync"
                         + " (disk), a round trip (link, route), 64 KiB (bandwidth) or the log's lag, or the"
-                        + " share of late round trips (loss).",
+                        + " share of late round trips (loss). For cpu, the share of time that it waits for a CPU, from 0.2 on.",
                 kind -> own.apply(kind).map(SlowPart::figure).orElse(0L));
         gauge(
                 registry,
@@ -40,7 +40,7 @@ public final class SlowPartMetrics {
                 .labelNames("part")
                 .callback(point -> {
                     for (SlowPart.Kind kind : SlowPart.Kind.values()) {
-                        double perUnit = kind == SlowPart.Kind.LOSS ? 100 : 1e6;
+                        double perUnit = kind == SlowPart.Kind.LOSS || kind == SlowPart.Kind.CPU ? 100 : 1e6;
                         point.call(
                                 figure.applyAsLong(kind) / perUnit, kind.name().toLowerCase(Locale.ROOT));
                     }

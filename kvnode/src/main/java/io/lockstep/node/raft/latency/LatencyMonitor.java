@@ -51,6 +51,7 @@ public final class LatencyMonitor {
 
     private final RaftConfig config;
     private final PeerMessenger messenger;
+    private final CpuPressure cpu;
     private final LatencySamples samples;
     private final SlowLeaderRule rule;
     private final LatencyLog log;
@@ -74,7 +75,8 @@ public final class LatencyMonitor {
     private long roundIndex;
     private long sampledIndex;
 
-    public LatencyMonitor(RaftConfig config, PeerMessenger messenger, Executor logWriter) {
+    public LatencyMonitor(RaftConfig config, PeerMessenger messenger, CpuPressure cpu, Executor logWriter) {
+        this.cpu = cpu;
         this.config = config;
         this.messenger = messenger;
         this.samples = new LatencySamples(config.me().memberId());
@@ -114,7 +116,7 @@ public final class LatencyMonitor {
         }
         LocalState local = state.get();
         samples.add(endRound(local, nowNanos));
-        slowParts = SlowPart.among(samples.typical());
+        slowParts = samples.slowParts();
         log.onRound(slowParts, nowNanos);
         Optional<SlowLeaderRule.Handover> handover = judge(local, nowNanos);
         handover.ifPresent(log::onHandover);
@@ -139,11 +141,14 @@ public final class LatencyMonitor {
     private LatencyRound endRound(LocalState local, long nowNanos) {
         Map<Long, LatencyReport> reports = new HashMap<>(Map.of(config.me().memberId(), ownReport));
         Map<Long, Long> roundTrips = new HashMap<>();
+        Map<Long, Integer> cpuWaits = new HashMap<>();
         answers.stream().flatMap(answer -> answer.join().stream()).forEach(answer -> {
             reports.put(answer.memberId(), answer.report());
             roundTrips.put(answer.memberId(), answer.roundTripMicros());
+            cpuWaits.put(answer.memberId(), answer.report().getCpuWaitPercent());
         });
         reachableVoters = roundTrips.size();
+        cpu.onReports(cpuWaits);
         return new LatencyRound(
                 nowNanos, reports, roundTrips, local.log().history().bytes() - roundLogBytes);
     }
@@ -160,6 +165,7 @@ public final class LatencyMonitor {
                 local.log(),
                 samples.ownFigures()
                         .setName(config.name())
+                        .setCpuWaitPercent(cpu.percent())
                         .setCanLead(local.isHealthy())
                         .setHasHandedOver(rule.hasHandedOver(nowNanos))
                         .build());
@@ -198,8 +204,12 @@ public final class LatencyMonitor {
         Published own = published;
         try {
             long index = LatencyRequest.parseFrom(request).getIndex();
+            LatencyReport report = own == null
+                    ? LatencyReport.newBuilder().setName(config.name()).build()
+                    : own.about(index);
+            // A member that has just started is the busiest, so this figure does not wait for its first round.
             return CompletableFuture.completedFuture(
-                    own == null ? ByteString.EMPTY : own.about(index).toByteString());
+                    report.toBuilder().setCpuWaitPercent(cpu.percent()).build().toByteString());
         } catch (InvalidProtocolBufferException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -3,8 +3,10 @@ package io.lockstep.node.raft.latency;
 import io.lockstep.proto.peer.LatencyReport;
 import io.lockstep.proto.peer.LinkLatency;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +23,9 @@ final class LatencySamples {
 
     static final int MIN_SAMPLES = 3;
 
+    /** Any start is short of CPU for a while. That lasts if it shows in most of this many rounds. */
+    private static final int LASTING_ROUNDS = 60;
+
     /** Without writes there are no new sync times, and the disk may have recovered. */
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -31,6 +36,7 @@ final class LatencySamples {
     private final LogLag lag;
     private final BandwidthProbes probes = new BandwidthProbes();
     private final Deque<LatencyRound> syncRounds = new ArrayDeque<>();
+    private final Deque<LatencyRound> lastRounds = new ArrayDeque<>();
     private final Map<Long, LinkSamples> links = new HashMap<>();
     private final Map<Long, LinkLatency> unloadedLinks = new HashMap<>();
     private Map<Long, LatencyReport> newest = Map.of();
@@ -43,6 +49,10 @@ final class LatencySamples {
 
     void add(LatencyRound round) {
         newest = round.reports();
+        lastRounds.addFirst(round);
+        if (lastRounds.size() > LASTING_ROUNDS) {
+            lastRounds.removeLast();
+        }
         if (reportOf(self, newest).hasSyncMicros()) {
             syncRounds.add(round);
         }
@@ -98,12 +108,13 @@ final class LatencySamples {
         return known;
     }
 
-    /** Returns the newest reports by member id, each with the median of that member's sync times. */
+    /** Returns the newest reports by member id, each with the medians of that member's sync times and CPU waits. */
     Map<Long, LatencyReport> typical() {
         Map<Long, LatencyReport> members = new TreeMap<>();
         newest.forEach((id, report) -> {
             long[] syncs = sortedSyncs(id);
-            LatencyReport.Builder member = report.toBuilder().clearSyncMicros();
+            LatencyReport.Builder member =
+                    report.toBuilder().clearSyncMicros().setCpuWaitPercent(medianCpuWait(id, WINDOW));
             if (syncs.length >= MIN_SAMPLES) {
                 member.setSyncMicros(syncs[(syncs.length - 1) / 2]);
             }
@@ -119,6 +130,20 @@ final class LatencySamples {
                 .setSyncMicros(syncs.length == WINDOW ? syncs[1] : 0)
                 .putAllLinks(unloadedLinks)
                 .build();
+    }
+
+    List<SlowPart> slowParts() {
+        return SlowPart.among(typical(), id -> medianCpuWait(id, LASTING_ROUNDS) >= CpuPressure.SHORT_PERCENT);
+    }
+
+    private int medianCpuWait(long member, int rounds) {
+        return lastRounds.stream()
+                .limit(rounds)
+                .map(round -> reportOf(member, round.reports()).getCpuWaitPercent())
+                .sorted(Comparator.reverseOrder())
+                .skip(rounds / 2)
+                .findFirst()
+                .orElse(0);
     }
 
     private long[] sortedSyncs(long member) {

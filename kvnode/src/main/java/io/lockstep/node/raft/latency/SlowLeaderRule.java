@@ -30,6 +30,9 @@ final class SlowLeaderRule {
     /** Longer than a report is old, so that the leader sees it if all links have become slow at once. */
     private static final int CONFIRMING_ROUNDS = 4;
 
+    /** A member has CPU time to spare if it waits for less than this. */
+    private static final int SPARE_CPU_PERCENT = 3;
+
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     /** A transfer that fails blocks writes for an election timeout. */
@@ -103,7 +106,13 @@ final class SlowLeaderRule {
             // Late round trips on all links must not hide a slow disk.
             boolean isFaster = SlowPart.isMuchSlower(ownMicros, micros)
                     || (micros < ownMicros && commit.isMuchSlowerOnGoodLinks(member));
-            if (id != self && member.getCanLead() && isComparable && isFaster) {
+            // A member that waits for its CPU as a follower would wait as long as this one if it led.
+            long pauseMicros = member.getCpuWaitPercent() < SPARE_CPU_PERCENT
+                    ? 0
+                    : Math.max(
+                            SlowPart.pauseMicros(member), SlowPart.pauseMicros(LatencySamples.reportOf(self, members)));
+            boolean gainsDespitePauses = ownMicros - micros > 2 * pauseMicros;
+            if (id != self && member.getCanLead() && isComparable && isFaster && gainsDespitePauses) {
                 faster.add(new Handover(id, member.getName(), micros, ownMicros));
             }
         });

@@ -7,11 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A member's disk or link that is much slower than the others'.
+ * A member's disk or link that is much slower than the others', or its lack of CPU time.
  *
  * @param member the member's name
  * @param figure in microseconds; for {@link Kind#LOSS} in percent
@@ -24,6 +25,8 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
     private static final long FLOOR_LAG_MICROS = 5_000_000;
 
     public enum Kind {
+        /** Named even if all members lack it, since the remedy is the same. */
+        CPU,
         DISK,
         /** The member's best link, since a bad link also shows at its other end. */
         LINK,
@@ -43,12 +46,14 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
                     links.flatMapToLong(link -> BandwidthProbes.quickest(link).stream())
                             .min();
                 case LAG -> OptionalLong.of(member.getLagMicros());
+                case CPU -> OptionalLong.of(member.getCpuWaitPercent());
                 case ROUTE -> OptionalLong.empty();
             };
         }
 
         private boolean isMuchWorse(long figure, long best) {
             return switch (this) {
+                case CPU -> figure >= CpuPressure.SHORT_PERCENT;
                 case DISK, LINK, ROUTE, BANDWIDTH -> isMuchSlower(figure, best);
                 case LOSS -> figure >= Math.max(FLOOR_LATE_PERCENT, RATIO * best);
                 case LAG -> figure >= Math.max(FLOOR_LAG_MICROS, RATIO * best);
@@ -61,7 +66,8 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
         return micros >= RATIO * thanMicros && micros - thanMicros >= FLOOR_MICROS;
     }
 
-    static List<SlowPart> among(Map<Long, LatencyReport> members) {
+    /** A lack of CPU time is named if it lasts, or if it makes another part of the member look slow. */
+    static List<SlowPart> among(Map<Long, LatencyReport> members, LongPredicate lacksCpuForLong) {
         List<SlowPart> found = new ArrayList<>();
         for (Kind kind : Kind.values()) {
             long[] all = members.values().stream()
@@ -80,7 +86,36 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
             });
         }
         members.keySet().forEach(id -> new SlowRoutes(members).from(id).ifPresent(found::add));
+        List<Long> looksSlow = found.stream()
+                .filter(part -> part.kind != Kind.CPU)
+                .map(SlowPart::memberId)
+                .toList();
+        found.removeIf(part -> part.kind == Kind.CPU
+                ? !lacksCpuForLong.test(part.memberId) && !looksSlow.contains(part.memberId)
+                : part.isExplainedByCpu(members));
         return List.copyOf(found);
+    }
+
+    /** A throttled process stands still until its next period, and so does any sync or round trip that involves it. */
+    private boolean isExplainedByCpu(Map<Long, LatencyReport> members) {
+        long ownMicros = pauseMicros(LatencySamples.reportOf(memberId, members));
+        long anyMicros =
+                members.values().stream().mapToLong(SlowPart::pauseMicros).max().orElse(0);
+        return switch (kind) {
+            case CPU, LAG -> false;
+            case DISK, LINK, BANDWIDTH -> ownMicros > 0 && figure - ownMicros - othersFigure < FLOOR_MICROS;
+            case ROUTE -> figure - anyMicros - othersFigure < FLOOR_MICROS;
+            case LOSS -> ownMicros > 0;
+        };
+    }
+
+    /** How long this member's work may stand still for lack of CPU time. */
+    static long pauseMicros(LatencyReport member) {
+        int percent = member.getCpuWaitPercent();
+        // The share is an average, and half of the periods may be much worse.
+        return percent < CpuPressure.SHORT_PERCENT
+                ? 0
+                : LostTime.PERIOD_NANOS / 1_000 * Math.min(100, 2L * percent) / 100;
     }
 
     /** Returns a line for each slow member, such as "node2: fsync takes 300 ms; the others take 2 ms". */
@@ -96,6 +131,9 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
     private String text() {
         String times = millis(figure) + "; the others take " + millis(othersFigure);
         return switch (kind) {
+            case CPU ->
+                "it is short of CPU, and waits for it " + figure
+                        + " % of the time; raise its CPU limit, or lower the load on its machine";
             case DISK -> "fsync takes " + times;
             case LINK -> "a round trip to its nearest voter takes " + times;
             case ROUTE ->

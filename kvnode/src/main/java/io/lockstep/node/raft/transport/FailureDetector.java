@@ -10,7 +10,7 @@ package io.lockstep.node.raft.transport;
  * once. The connection is dead if nothing at all arrives within the timeout. A ping may wait behind much data, but then
  * the peer acknowledges that data as it arrives: see {@link InboundMeter}.
  *
- * <p>This class has no clock or I/O: the timer thread passes in the time, and gets a verdict.
+ * <p>This class has no clock or I/O: the timer thread passes in the time of a {@link ListeningClock}, and gets a verdict.
  */
 final class FailureDetector {
     /** What waits for the connection. */
@@ -40,8 +40,7 @@ final class FailureDetector {
 
     /** @param heard whether anything has arrived since the last check */
     Verdict check(long nowNanos, boolean heard, Demand demand) {
-        // A long gap between checks is a pause of this process, in which it could hear nothing.
-        silentNanos += Math.min(nowNanos - checkedNanos, timeoutNanos / 4);
+        silentNanos += nowNanos - checkedNanos;
         checkedNanos = nowNanos;
         if (heard) {
             silentNanos = 0;

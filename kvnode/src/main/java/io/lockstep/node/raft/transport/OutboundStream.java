@@ -87,7 +87,6 @@ final class OutboundStream {
     /** The last request id that was assigned. Incremented by callers' threads. */
     private final AtomicLong ids = new AtomicLong();
 
-    private final long openedNanos = System.nanoTime();
     /** Guarded by this, as is {@code refusal}: callers' threads, the event loop and the timer use both. */
     private State state = State.HANDSHAKING;
 
@@ -96,14 +95,14 @@ final class OutboundStream {
     private final AtomicBoolean heard = new AtomicBoolean();
 
     /** When the last response or acknowledgement arrived. The event loop writes it and the next two, the timer reads. */
-    private volatile long answeredNanos = openedNanos;
+    private volatile long answeredNanos = System.nanoTime();
 
     /** The newest AppendEntries that was answered. Those are answered in order, so an older one in flight is lost. */
     private volatile long answeredAppendId;
 
     private volatile boolean peerAcknowledges;
     /** When the timeouts were last checked. Timer thread only. */
-    private long checkedNanos = openedNanos;
+    private long checkedNanos = answeredNanos;
 
     OutboundStream(ManagedChannel channel, Hello hello, RaftConfig config, Owner owner) {
         this.owner = owner;
@@ -193,10 +192,6 @@ final class OutboundStream {
         return state == State.HANDSHAKING;
     }
 
-    long openedNanos() {
-        return openedNanos;
-    }
-
     boolean hasPending() {
         return !pending.isEmpty();
     }
@@ -207,7 +202,7 @@ final class OutboundStream {
     }
 
     /** Fails the requests that have timed out, and returns their number. Called by the timer thread. */
-    int expire(long nowNanos) {
+    int expire(long nowNanos, long extensionNanos) {
         boolean flows = (meter.pollProgress() || isAssumedToFlow(nowNanos)) && linkFaults.isOpen(peer);
         if (flows) {
             heard.set(true);
@@ -220,7 +215,7 @@ final class OutboundStream {
             Sent sent = entry.getValue();
             if (sent.isSnapshot ? snapshotAdvances : laneAdvances && entry.getKey() > answeredAppendId) {
                 sent.request.restartTimeout(nowNanos);
-            } else if (sent.request.isOverdue(nowNanos) && pending.remove(entry.getKey()) != null) {
+            } else if (sent.request.isOverdue(nowNanos - extensionNanos) && pending.remove(entry.getKey()) != null) {
                 sent.request.complete(null, new InvokeTimeoutException("no answer in time"));
                 expired++;
             }

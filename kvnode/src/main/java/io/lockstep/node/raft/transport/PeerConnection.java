@@ -2,6 +2,7 @@ package io.lockstep.node.raft.transport;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.raft.transport.FailureDetector.Demand;
 import io.lockstep.node.raft.transport.FailureDetector.Verdict;
 import io.lockstep.proto.peer.Lane;
@@ -20,15 +21,29 @@ final class PeerConnection {
         ManagedChannel dial(boolean plain);
     }
 
+    /** How to make a connection, and the event loops that then serve it. */
+    record Route(Dialer dialer, EventLoops loops) {}
+
+    /** The part of a handshake that is in progress. */
+    private enum Phase {
+        NONE,
+        CONNECTING,
+        GREETING
+    }
+
     private final Dialer dialer;
     private final List<Lane> lanes;
     private final long timeoutNanos;
-    /** Timer thread only, so it needs no lock. */
+    /** Timer thread only, like the clock, so it needs no lock. */
     private final FailureDetector detector;
 
+    private final ListeningClock clock;
+
     private @Nullable ManagedChannel channel;
-    /** When the channel was first seen connecting; 0 if it is not connecting. */
-    private long connectingSinceNanos;
+    private Phase phase = Phase.NONE;
+
+    /** When that phase was first seen, on the {@link #clock}. */
+    private long phaseSinceNanos;
     /** How many handshakes in a row have timed out, up to {@link #MAX_DOUBLINGS}. */
     private int doublings;
     /** Whether the channel has failed to connect. */
@@ -36,11 +51,12 @@ final class PeerConnection {
     /** Whether the next channel connects without TLS. It is never set unless TLS is optional. */
     private boolean plain;
 
-    PeerConnection(Dialer dialer, Duration timeout, Lane... lanes) {
-        this.dialer = dialer;
+    PeerConnection(Route route, Duration timeout, Lane... lanes) {
+        this.dialer = route.dialer();
         this.lanes = List.of(lanes);
         this.timeoutNanos = timeout.toNanos();
-        this.detector = new FailureDetector(timeoutNanos, System.nanoTime());
+        this.clock = new ListeningClock(route.loops()::nextPoll, timeoutNanos, System.nanoTime());
+        this.detector = new FailureDetector(timeoutNanos, clock.nanos());
     }
 
     List<Lane> lanes() {
@@ -68,15 +84,19 @@ final class PeerConnection {
         plain = !plain;
     }
 
+    void advanceClock(long nowNanos, long extensionNanos) {
+        clock.tick(nowNanos, extensionNanos, isSuspect() || phase != Phase.NONE);
+    }
+
     /** Pings the peer if it is silent, and returns whether the connection is dead. */
-    boolean checkDead(List<OutboundStream> streams, Demand demand, long nowNanos) {
+    boolean checkDead(List<OutboundStream> streams, Demand demand) {
         List<OutboundStream> open =
                 streams.stream().filter(OutboundStream::isOpen).toList();
         boolean heard = open.isEmpty(); // a handshake has its own timeout
         for (OutboundStream stream : open) {
             heard |= stream.pollHeard();
         }
-        Verdict verdict = detector.check(nowNanos, heard, demand);
+        Verdict verdict = detector.check(clock.nanos(), heard, demand);
         if (verdict == Verdict.PING) {
             open.get(0).ping();
         }
@@ -91,11 +111,14 @@ final class PeerConnection {
      * Returns whether a handshake has timed out. If so, it doubles the timeout, or an overloaded machine could never
      * connect.
      */
-    boolean givesUpHandshake(List<OutboundStream> streams, long nowNanos) {
-        long limitNanos = timeoutNanos << doublings;
-        if (connectingNanos(nowNanos) > 2 * limitNanos
-                || streams.stream()
-                        .anyMatch(stream -> stream.isHandshaking() && nowNanos - stream.openedNanos() > limitNanos)) {
+    boolean givesUpHandshake(List<OutboundStream> streams) {
+        Phase current = phaseOf(streams);
+        if (current != phase || current == Phase.NONE) {
+            phase = current;
+            phaseSinceNanos = clock.nanos();
+        }
+        long limitNanos = (phase == Phase.CONNECTING ? 2 * timeoutNanos : timeoutNanos) << doublings;
+        if (clock.nanos() - phaseSinceNanos > limitNanos) {
             doublings = Math.min(MAX_DOUBLINGS, doublings + 1);
             return true;
         }
@@ -105,15 +128,11 @@ final class PeerConnection {
         return false;
     }
 
-    private long connectingNanos(long nowNanos) {
-        if (channel == null || channel.getState(false) != ConnectivityState.CONNECTING) {
-            connectingSinceNanos = 0;
-            return 0;
+    private Phase phaseOf(List<OutboundStream> streams) {
+        if (channel != null && channel.getState(false) == ConnectivityState.CONNECTING) {
+            return Phase.CONNECTING;
         }
-        if (connectingSinceNanos == 0) {
-            connectingSinceNanos = nowNanos == 0 ? 1 : nowNanos;
-        }
-        return nowNanos - connectingSinceNanos;
+        return streams.stream().anyMatch(OutboundStream::isHandshaking) ? Phase.GREETING : Phase.NONE;
     }
 
     /** Removes the channel, which the caller shuts down. */
@@ -122,7 +141,7 @@ final class PeerConnection {
         ManagedChannel old = channel;
         channel = null;
         hasFailed = false;
-        connectingSinceNanos = 0;
+        phase = Phase.NONE;
         return old;
     }
 }

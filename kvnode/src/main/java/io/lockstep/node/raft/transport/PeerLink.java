@@ -9,7 +9,7 @@ import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.transport.FailureDetector.Demand;
-import io.lockstep.node.raft.transport.PeerConnection.Dialer;
+import io.lockstep.node.raft.transport.PeerConnection.Route;
 import io.lockstep.proto.peer.Lane;
 import io.lockstep.proto.peer.Testimony;
 import java.util.EnumMap;
@@ -34,6 +34,9 @@ final class PeerLink implements OutboundStream.Owner {
     private static final long FIRST_REFUSED_RETRY_MILLIS = 5_000;
     private static final long MAX_REFUSED_RETRY_MILLIS = 60_000;
 
+    /** A member that is short of CPU redials less often. Otherwise a stopped peer would cost it a tenth of its time. */
+    private static final long MAX_REDIAL_DELAY_NANOS = 700_000_000;
+
     private final PeerMember peer;
     private final Handshake handshake;
     private final RaftConfig config;
@@ -49,6 +52,7 @@ final class PeerLink implements OutboundStream.Owner {
     private final Map<Lane, OutboundStream> streams = new EnumMap<>(Lane.class);
 
     private long nextAttemptNanos = System.nanoTime();
+    private long redialedNanos = nextAttemptNanos - MAX_REDIAL_DELAY_NANOS;
     private long retryMillis = RETRY_MILLIS;
     /** The peer's latest refusal, kept so that it is logged when it changes and not on every attempt. */
     private @Nullable String lastRefusal;
@@ -65,8 +69,8 @@ final class PeerLink implements OutboundStream.Owner {
             RaftConfig config,
             PeerMetrics metrics,
             ScheduledExecutorService timer,
-            Dialer forConsensus,
-            Dialer forClients,
+            Route forConsensus,
+            Route forClients,
             Consumer<PeerMember> onReady,
             Runnable onRemoved) {
         this.peer = peer;
@@ -142,38 +146,46 @@ final class PeerLink implements OutboundStream.Owner {
         stream.send(request, answer);
     }
 
-    /** Expires overdue requests, drops dead connections and opens missing streams. Called by the timer thread. */
-    void tick(long nowNanos) {
+    /** Expires overdue requests, drops dead connections and opens missing streams. Called by the timer thread.
+     *
+     * @param extensionNanos how much longer each timeout is, because this member or the peer is short of CPU
+     */
+    void tick(long nowNanos, long extensionNanos) {
+        advanceClocks(nowNanos, extensionNanos);
         followGate();
         if (isAwaited(Lane.APPEND)) {
             progress.begin(); // a replicator that waits for a response is alive
         }
-        dropDead(nowNanos);
+        dropDead();
         for (PeerConnection connection : connections) {
-            streamsOf(connection).forEach(stream -> metrics.failed(stream.expire(nowNanos)));
+            streamsOf(connection).forEach(stream -> metrics.failed(stream.expire(nowNanos, extensionNanos)));
             // A partition during the handshake leaves a TCP connection without HTTP/2 or our first frame, and neither
             // side has anything to resend. Each connection is checked separately, so that busy client event loops can't
             // cause Raft's connection to be dropped.
-            if (givesUpHandshake(connection, nowNanos)) {
+            if (givesUpHandshake(connection)) {
                 metrics.failed(1);
                 drop(List.of(connection), "no handshake");
             }
         }
-        openMissing(nowNanos);
+        openMissing(nowNanos, extensionNanos);
         takeWrongChannels().forEach(ManagedChannel::shutdownNow);
+    }
+
+    private synchronized void advanceClocks(long nowNanos, long extensionNanos) {
+        connections.forEach(connection -> connection.advanceClock(nowNanos, extensionNanos));
     }
 
     /**
      * Judges each connection by what arrives on it. But connections often die together, so while one keeps a request
      * waiting in silence, the idle ones are pinged too.
      */
-    private void dropDead(long nowNanos) {
+    private void dropDead() {
         boolean checksAll =
                 connections.stream().anyMatch(connection -> connection.isSuspect() && isAwaited(connection));
         for (PeerConnection connection : connections) {
             Demand demand = checksAll || isAwaited(connection) ? Demand.NORMAL : Demand.NONE;
             boolean isUrgent = connection == control && isAwaited(Lane.CONTROL);
-            if (connection.checkDead(streamsOf(connection), isUrgent ? Demand.URGENT : demand, nowNanos)) {
+            if (connection.checkDead(streamsOf(connection), isUrgent ? Demand.URGENT : demand)) {
                 drop(
                         isUrgent
                                 ? connections.stream()
@@ -223,23 +235,24 @@ final class PeerLink implements OutboundStream.Owner {
         return !config.port().linkFaults().isOpen(peer.memberId());
     }
 
-    private synchronized boolean givesUpHandshake(PeerConnection connection, long nowNanos) {
-        return connection.givesUpHandshake(streamsOf(connection), nowNanos);
+    private synchronized boolean givesUpHandshake(PeerConnection connection) {
+        return connection.givesUpHandshake(streamsOf(connection));
     }
 
-    private synchronized void openMissing(long nowNanos) {
+    private synchronized void openMissing(long nowNanos, long extensionNanos) {
         if (closed || cut || !handshake.isReady()) {
             return;
         }
         boolean due = nowNanos - nextAttemptNanos >= 0;
+        boolean mayRedial = nowNanos - redialedNanos >= Math.min(extensionNanos, MAX_REDIAL_DELAY_NANOS);
         for (PeerConnection connection : connections) {
             if (!streams.keySet().containsAll(connection.lanes())) {
-                openMissing(connection, due, nowNanos);
+                openMissing(connection, due, mayRedial, nowNanos);
             }
         }
     }
 
-    private void openMissing(PeerConnection connection, boolean due, long nowNanos) {
+    private void openMissing(PeerConnection connection, boolean due, boolean mayRedial, long nowNanos) {
         ManagedChannel current = connection.channel(due);
         if (current == null) {
             return;
@@ -247,7 +260,8 @@ final class PeerLink implements OutboundStream.Owner {
         ConnectivityState state = current.getState(true);
         if (state == ConnectivityState.READY && due) {
             openStreams(current, connection.lanes());
-        } else if (state == ConnectivityState.TRANSIENT_FAILURE && due) {
+        } else if (state == ConnectivityState.TRANSIENT_FAILURE && due && mayRedial) {
+            redialedNanos = nowNanos;
             nextAttemptNanos = nowNanos + retryMillis * 1_000_000;
             if (!saidUnreachable) {
                 // This stream fails at once, which logs why the peer is unreachable.

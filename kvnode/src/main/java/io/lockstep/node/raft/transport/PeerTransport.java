@@ -15,6 +15,7 @@ import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.latency.CpuPressure;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import io.lockstep.proto.host.GrpcChannelBuilders;
 import io.lockstep.proto.peer.Call;
@@ -72,6 +73,7 @@ public final class PeerTransport implements AutoCloseable {
     private final RaftMetrics metrics;
     private final PeerAllowlist allowlist;
     private final Handshake handshake;
+    private final CpuPressure cpu = new CpuPressure();
     private final JoinHandler joins = new JoinHandler();
     private final StalledMemberFilter stallFilter = new StalledMemberFilter();
     /** Written by the timer and, before it runs, by the starting thread. Read by all sending threads. */
@@ -184,6 +186,7 @@ public final class PeerTransport implements AutoCloseable {
             throw e;
         }
         relink(allowlist.members());
+        cpu.start(loops.first());
         timer.execute(this::tick);
     }
 
@@ -211,8 +214,8 @@ public final class PeerTransport implements AutoCloseable {
                         config,
                         metrics.of(member),
                         timer,
-                        plain -> newChannel(member, loops, plain),
-                        plain -> newChannel(member, clientLoops, plain),
+                        route(member, loops),
+                        route(member, clientLoops),
                         this::onReady,
                         this::onRemoved);
                 linksByAddress.put(PeerIds.endpoint(member.address()), link);
@@ -282,6 +285,10 @@ public final class PeerTransport implements AutoCloseable {
         return sentCommitIndex.get();
     }
 
+    public CpuPressure cpu() {
+        return cpu;
+    }
+
     public StalledMemberFilter stallFilter() {
         return stallFilter;
     }
@@ -304,6 +311,11 @@ public final class PeerTransport implements AutoCloseable {
     public boolean isUsable(long memberId) {
         PeerLink link = linksByMember.get(memberId);
         return link != null && link.isUsable();
+    }
+
+    /** The last entry that a peer is known to have; 0 without a link. */
+    public long matchedIndex(long memberId) {
+        return progress(memberId).map(ReplicationProgress::matchedIndex).orElse(0L);
     }
 
     /** Returns the progress of replication to the given member; empty for this member, or one without a link. */
@@ -339,7 +351,8 @@ public final class PeerTransport implements AutoCloseable {
             server.acknowledgeData();
         } finally {
             boolean isCalm = linksByMember.values().stream().allMatch(PeerLink::isComplete);
-            var unused = timer.schedule(this::tick, isCalm ? CALM_TICK_MILLIS : TICK_MILLIS, TimeUnit.MILLISECONDS);
+            long pauseMillis = isCalm ? CALM_TICK_MILLIS : cpu.stretched(TICK_MILLIS);
+            var unused = timer.schedule(this::tick, pauseMillis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -351,7 +364,7 @@ public final class PeerTransport implements AutoCloseable {
         }
         for (PeerLink link : linksByMember.values()) {
             try {
-                link.tick(now);
+                link.tick(now, cpu.extensionNanos(link.peer().memberId()));
             } catch (RuntimeException e) {
                 // A failure in one link must not keep the timer from serving the others.
                 LOG.error("the link to {} failed", link.peer().address().hostPort(), e);
@@ -363,6 +376,10 @@ public final class PeerTransport implements AutoCloseable {
         for (Consumer<PeerMember> listener : readyListeners) {
             workers.execute(() -> listener.accept(peer));
         }
+    }
+
+    private PeerConnection.Route route(PeerMember peer, EventLoops on) {
+        return new PeerConnection.Route(plain -> newChannel(peer, on, plain), on);
     }
 
     private ManagedChannel newChannel(PeerMember peer, EventLoops on, boolean plain) {

@@ -1,8 +1,14 @@
 package io.lockstep.node.raft.transport;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
+import java.util.concurrent.TimeUnit;
 
-/** JRaft's node options plus the transport, because JRaft's global RPC client factory is given only the options. */
+/**
+ * JRaft's node options plus the transport, because JRaft's global RPC client factory is given only the options.
+ *
+ * <p>JRaft reads two timeouts from here whenever it judges a silence, and they grow while CPU time is short. That only delays
+ * elections. No read relies on them.
+ */
 public final class RaftNodeOptions extends NodeOptions {
     private final PeerTransport transport;
 
@@ -12,5 +18,22 @@ public final class RaftNodeOptions extends NodeOptions {
 
     PeerTransport transport() {
         return transport;
+    }
+
+    /** A starting node derives the intervals of its timers from this, so it gets the plain value. */
+    @Override
+    public int getElectionTimeoutMs() {
+        return super.getElectionTimeoutMs()
+                + (transport.isServing() ? millis(transport.cpu().extensionNanos()) : 0);
+    }
+
+    /** How long a leader stays without the responses of a majority. */
+    @Override
+    public int getLeaderLeaseTimeoutMs() {
+        return super.getLeaderLeaseTimeoutMs() + millis(transport.cpu().longestExtensionNanos());
+    }
+
+    private static int millis(long nanos) {
+        return (int) TimeUnit.NANOSECONDS.toMillis(nanos);
     }
 }

@@ -127,7 +127,10 @@ final class RaftRpcClient implements RpcClient {
                     Objects.requireNonNull(transport).workers());
             done = heartbeat ? timed(done, link.metrics()) : done;
             lane = heartbeat ? Lane.CONTROL : Lane.APPEND;
-            executor = heartbeat || RaftRequestDispatcher.isSmall(append)
+            // JRaft resends all requests in flight if the others overtake the first. That is likely while it allows
+            // only a few.
+            boolean mayOvertake = Objects.requireNonNull(transport).cpu().shortVoters() == 0;
+            executor = heartbeat || (mayOvertake && RaftRequestDispatcher.isSmall(append))
                     ? Objects.requireNonNull(transport).firstLoop()
                     : executor;
         }

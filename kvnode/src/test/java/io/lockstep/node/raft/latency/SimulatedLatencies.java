@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,6 +22,7 @@ final class SimulatedLatencies {
     ToLongBiFunction<Integer, Integer> roundTripMillis = (from, to) -> 1;
     ToLongBiFunction<Integer, Integer> paddingMillis = (from, to) -> 0;
     ToLongBiFunction<Integer, Integer> durableIndex = (member, atSecond) -> 100 + atSecond;
+    IntUnaryOperator cpuWaitPercent = member -> 0;
     long logBytes = 1_000;
     boolean transfersFail;
     final Set<Integer> down = new HashSet<>();
@@ -56,7 +58,7 @@ final class SimulatedLatencies {
     }
 
     List<String> slowMembers() {
-        return SlowPart.lines(SlowPart.among(samples.get(0).typical()));
+        return SlowPart.lines(samples.get(0).slowParts());
     }
 
     SimulatedLatencies run(int seconds) {
@@ -92,6 +94,7 @@ final class SimulatedLatencies {
                 .ownFigures()
                 .setName("node" + member)
                 .setCanLead(true)
+                .setCpuWaitPercent(cpuWaitPercent.applyAsInt(member))
                 .setDurableIndex(durableIndex.applyAsLong(member, second))
                 .setHasHandedOver(rules.get(member).hasHandedOver(nanos()));
         if (logBytes > 0) {

@@ -33,6 +33,15 @@ class SlowLeaderRuleTest {
     }
 
     @Test
+    void leader_thatIsThrottled_handsOverOnlyToAMemberWithSpareCpu() {
+        cluster.slowDisk(0, 92);
+        cluster.cpuWaitPercent = member -> member == 0 ? 70 : 10;
+        assertThat(cluster.run(60).handoverSeconds).isEmpty();
+        cluster.cpuWaitPercent = member -> member == 0 ? 70 : 0;
+        assertThat(cluster.run(60).handoverSeconds).hasSize(1);
+    }
+
+    @Test
     void leader_belowTheFloorOrTheRatio_stays() {
         cluster.slowDisk(0, 45);
         cluster.run(60);

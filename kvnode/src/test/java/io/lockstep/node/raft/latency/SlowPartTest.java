@@ -8,6 +8,27 @@ class SlowPartTest {
     private final SimulatedLatencies cluster = new SimulatedLatencies(3);
 
     @Test
+    void membersThatAllLackCpu_areNamedOnlyIfThatLasts() {
+        cluster.cpuWaitPercent = member -> 40;
+        assertThat(cluster.run(25).slowMembers()).isEmpty();
+        assertThat(cluster.run(10).slowMembers()).hasSize(3);
+    }
+
+    @Test
+    void throttledMember_isNamedForItsCpu_andForItsDiskOnlyIfThatIsSlowToo() {
+        cluster.cpuWaitPercent = member -> member == 1 ? 70 : 0;
+        cluster.slowDisk(1, 92);
+        cluster.farMember(1, 80);
+        assertThat(cluster.run(10).slowMembers())
+                .singleElement()
+                .asString()
+                .startsWith("node1: it is short of CPU, and waits for it 70 %")
+                .doesNotContain("Also");
+        cluster.slowDisk(1, 300);
+        assertThat(cluster.run(10).slowMembers()).singleElement().asString().contains("fsync takes 300 ms");
+    }
+
+    @Test
     void disk_slow_isNamedUntilItRecovers() {
         cluster.slowDisk(2, 300);
         assertThat(cluster.run(3).slowMembers()).containsExactly("node2: fsync takes 300 ms; the others take 2 ms");

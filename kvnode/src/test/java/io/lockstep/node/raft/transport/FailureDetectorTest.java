@@ -49,11 +49,4 @@ class FailureDetectorTest {
             assertThat(detector.check(++now, true, Demand.URGENT)).isEqualTo(Verdict.WAIT);
         }
     }
-
-    @Test
-    void pauseOfThisProcess_isNotThePeersSilence() {
-        silence(2, Demand.NORMAL);
-        now += 1_000;
-        assertThat(silence(7, Demand.NORMAL)).isEqualTo("......DEAD");
-    }
 }

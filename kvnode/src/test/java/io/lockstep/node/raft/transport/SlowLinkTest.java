@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.lockstep.node.base.loops.TestLoops;
+import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerAddress;
@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +49,7 @@ class SlowLinkTest {
     private final Queue<Runnable> heldAnswers = new ConcurrentLinkedQueue<>();
     private volatile boolean holdsAnswers;
     private volatile Message answer = ANSWER;
+    private final EventLoops clientLoops = EventLoops.forClients();
     private MeteredLink relay;
     private PeerTransport near;
     private PeerTransport far;
@@ -87,6 +89,7 @@ class SlowLinkTest {
         near.close();
         far.close();
         relay.close();
+        clientLoops.close();
     }
 
     @Test
@@ -147,6 +150,18 @@ class SlowLinkTest {
                     .isEmpty();
         });
         assertThat(link.stream(Lane.CONTROL)).isSameAs(control);
+    }
+
+    @Test
+    void connection_whoseOwnEventLoopIsBusy_stays() throws Exception {
+        OutboundStream before = link.stream(Lane.CLIENTS);
+        CountDownLatch busy = new CountDownLatch(1);
+        clientLoops.hold(busy);
+        CompletableFuture<ByteString> call = near.clientCalls().call(2, "k", ByteString.EMPTY, TIMEOUT);
+        Thread.sleep(STEPS * 100);
+        busy.countDown();
+        assertThat(call).succeedsWithin(TIMEOUT);
+        assertThat(link.stream(Lane.CLIENTS)).isSameAs(before);
     }
 
     @Test
@@ -223,7 +238,7 @@ class SlowLinkTest {
                 .setCommittedIndex(0);
     }
 
-    private static PeerTransport start(PeerMember self, int port, List<PeerMember> members) throws Exception {
+    private PeerTransport start(PeerMember self, int port, List<PeerMember> members) throws Exception {
         RaftConfig config = new RaftConfig(
                 self,
                 "test",
@@ -233,6 +248,6 @@ class SlowLinkTest {
                 new RaftConfig.Port(new InetSocketAddress("127.0.0.1", port), Optional.empty(), LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(SILENCE_MILLIS / 2)),
                 RaftLimits.DEFAULTS);
-        return PeerTransport.start(config, guest -> true, TestLoops.CLIENTS);
+        return PeerTransport.start(config, guest -> true, clientLoops);
     }
 }
