@@ -75,7 +75,7 @@ final class BackgroundTasksStage {
                 sites::onTick,
                 nowNanos -> deduplicationExpiry.onTick(storage.clock.nanoTime()),
                 nowNanos -> links.onTick()));
-        scheduler.start(ticked, new IdleDetector(storage.state, replication));
+        scheduler.start(ticked, new IdleDetector(storage.state, replication), replication.group::stretched);
         storage.clock.onAdvance(() -> scheduler.tickNow(ticked));
         lag.register(context.metrics());
         SlowPartMetrics.register(

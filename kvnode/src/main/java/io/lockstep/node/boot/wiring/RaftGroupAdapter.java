@@ -134,6 +134,12 @@ final class RaftGroupAdapter implements ReplicatedLog, CommitIndexQuery.Group {
     }
 
     @Override
+    public boolean isShortOfCpu() {
+        RaftGroup now = group;
+        return now != null && now.isShortOfCpu();
+    }
+
+    @Override
     public long applyLag() {
         RaftGroup now = group;
         return now == null ? 0 : now.applyLag();

@@ -182,6 +182,7 @@ final class ReplicationStage {
     List<TickScheduler.TickListener> ticked() {
         return List.of(
                 proposer::onTick,
+                nowNanos -> gate.onCpuPressure(group.isShortOfCpu(), group.timeoutExtensionNanos()),
                 nowNanos -> gate.onTick(nowNanos, groupAdapter.hasLeader()),
                 boundRefresher::onTick,
                 ackTracker::onTick,

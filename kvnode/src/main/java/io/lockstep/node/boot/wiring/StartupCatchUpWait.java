@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Delays the client port of a restarted member until it has caught up. Otherwise clients would move from members that
  * answer at once to one that makes them wait for seconds. Both waits are short, because a member must answer stale
- * reads even without a majority.
+ * reads even without a majority. They are longer if it is short of CPU.
  *
  * @param forLeader how long the member waits to hear from a leader
  * @param forLog how long it then waits for the entries that it lacks
@@ -28,19 +28,20 @@ public record StartupCatchUpWait(Duration forLeader, Duration forLog) {
         }
         long beginNanos = System.nanoTime();
         while (!replication.groupAdapter.hasLeader()) {
-            if (System.nanoTime() - beginNanos > forLeader.toNanos()) {
+            if (System.nanoTime() - beginNanos > forLeader.toNanos() + replication.group.timeoutExtensionNanos()) {
                 return;
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
         // The second round covers what was written during the first.
-        long deadlineNanos = Deadlines.after(forLog.toNanos());
+        long waitNanos = forLog.toNanos() + replication.group.timeoutExtensionNanos();
+        long deadlineNanos = Deadlines.after(waitNanos);
         replication
                 .gate
                 .awaitCluster(deadlineNanos)
                 .thenCompose(index -> replication.gate.awaitCluster(deadlineNanos))
                 .handle((index, failure) -> true)
-                .completeOnTimeout(false, forLog.toNanos(), TimeUnit.NANOSECONDS)
+                .completeOnTimeout(false, waitNanos, TimeUnit.NANOSECONDS)
                 .join();
     }
 }

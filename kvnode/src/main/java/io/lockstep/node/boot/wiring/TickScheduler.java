@@ -8,10 +8,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The clock thread, which ticks every 20 ms for all parts of the node that have deadlines. An idle node ticks more slowly. */
+/** The clock thread, which ticks every 20 ms for all parts of the node that have deadlines. A node that is idle or short of CPU ticks more slowly. */
 final class TickScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TickScheduler.class);
     private static final long TICK_MILLIS = 20;
@@ -25,8 +26,8 @@ final class TickScheduler implements AutoCloseable {
         void onTick(long nowNanos);
     }
 
-    void start(List<TickListener> all, IdleDetector idleDetector) {
-        thread.execute(() -> tickAll(all, idleDetector));
+    void start(List<TickListener> all, IdleDetector idleDetector, LongUnaryOperator stretched) {
+        thread.execute(() -> tickAll(all, idleDetector, stretched));
     }
 
     /** Runs an extra tick, and waits for it. */
@@ -35,10 +36,11 @@ final class TickScheduler implements AutoCloseable {
                 .join();
     }
 
-    private void tickAll(List<TickListener> all, IdleDetector idleDetector) {
+    private void tickAll(List<TickListener> all, IdleDetector idleDetector, LongUnaryOperator stretched) {
         all.forEach(TickScheduler::tick);
-        long pauseMillis = idleDetector.isIdle(System.nanoTime()) ? IDLE_TICK_MILLIS : TICK_MILLIS;
-        var unused = thread.schedule(() -> tickAll(all, idleDetector), pauseMillis, TimeUnit.MILLISECONDS);
+        long pauseMillis =
+                idleDetector.isIdle(System.nanoTime()) ? IDLE_TICK_MILLIS : stretched.applyAsLong(TICK_MILLIS);
+        var unused = thread.schedule(() -> tickAll(all, idleDetector, stretched), pauseMillis, TimeUnit.MILLISECONDS);
     }
 
     private static void tick(TickListener one) {

@@ -141,6 +141,7 @@ final class ProposalSender {
         readInbox();
         Leadership leader = replication.leadership();
         ClusterFeatureLevel level = levels.cluster();
+        queue.setShortOfCpu(replication.isShortOfCpu());
         List<ProposalBatch> batches = queue.next(leader, level, System.nanoTime());
         if (delayNanos != queue.delayNanos()) {
             delayNanos = queue.delayNanos();

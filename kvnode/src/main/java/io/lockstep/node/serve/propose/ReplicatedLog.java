@@ -31,6 +31,9 @@ public interface ReplicatedLog {
     /** Whether the apply thread is working on a long command, and is not just waiting for a disk. */
     boolean isInLongCommand();
 
+    /** Whether commits wait for the CPU time of some member. Must be cheap. */
+    boolean isShortOfCpu();
+
     /** The time that entries and commands are stamped with. */
     long wallMillis();
 

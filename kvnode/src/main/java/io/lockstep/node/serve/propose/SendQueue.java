@@ -45,6 +45,7 @@ final class SendQueue {
     private final ArrayDeque<Proposal> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long missingBytes;
+    private boolean isShortOfCpu;
 
     /** The send window of {@link #term}. Each term gets a new one: older entries may never be answered, and the new leader may be faster. */
     private SendWindow window;
@@ -63,6 +64,10 @@ final class SendQueue {
         this.pauseUntilNanos = nowNanos;
         this.sweptNanos = nowNanos;
         this.servedSinceNanos = nowNanos;
+    }
+
+    void setShortOfCpu(boolean isShort) {
+        isShortOfCpu = isShort;
     }
 
     void add(Proposal proposal) {
@@ -102,7 +107,7 @@ final class SendQueue {
             announcedTerm = term;
             return List.of(new ProposalBatch(new Attempt(term), nowNanos));
         }
-        long opensFrom = window.opensFrom();
+        long opensFrom = isShortOfCpu ? window.opensFromIfShortOfCpu() : window.opensFrom();
         if (queuedBytes < opensFrom && (opensFrom == SendWindow.CLOSED || !hasLingered(nowNanos))) {
             refuseOverdue(nowNanos);
             if (leader.self()) {

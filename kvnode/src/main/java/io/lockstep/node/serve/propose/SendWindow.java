@@ -22,6 +22,9 @@ import java.util.concurrent.TimeUnit;
  * end and share the next entry. That wait is too long if members are far apart. So if the base round takes 6 ms or
  * more, one entry of any size is allowed for each 2 ms of it.
  *
+ * <p><b>Little CPU.</b> Waiting for CPU time lengthens rounds too, and more entries would need more of it. So small commands
+ * then wait for the entry in flight, however long its round is.
+ *
  * <p><b>Example.</b> A log commits 10 MiB/s, and a round takes 1 ms. Then 2 MiB may be in flight, in entries of up to
  * 512 KiB. While an entry of 16 KiB is in flight, the next is sent as soon as 8 KiB are queued, or when the first is
  * committed. If a round takes 40 ms, 2.8 MiB and 20 entries may be in flight, and each command is sent at once.
@@ -85,6 +88,11 @@ final class SendWindow {
             return CLOSED;
         }
         return allowed > MIN_ENTRIES ? 0 : bytes / 2;
+    }
+
+    /** Like {@link #opensFrom}, but only an entry of 64 KiB or more follows one that is in flight. */
+    long opensFromIfShortOfCpu() {
+        return Math.max(opensFrom(), entries == 0 ? 0 : MIN_BYTES / 4);
     }
 
     /** The maximum entry size: a quarter of the window, because the log would idle between entries that fill it. */

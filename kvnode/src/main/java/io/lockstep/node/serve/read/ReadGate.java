@@ -149,6 +149,16 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
         askElsewhere(step(nowNanos, to -> to.leadershipChanged(nowNanos)));
     }
 
+    /**
+     * Reports whether rounds wait for CPU time. They then don't overlap. They also get more time, because a member that abandons
+     * each round just before its answer serves no read at all.
+     */
+    public void onCpuPressure(boolean isShort, long extensionNanos) {
+        synchronized (rounds) {
+            rounds.cpuPressure(isShort, extensionNanos);
+        }
+    }
+
     /** Ends overdue reads and starts a round if one is due. The clock thread calls this on every tick. */
     public void onTick(long nowNanos, boolean hasLeader) {
         ask(step(nowNanos, to -> to.tick(nowNanos, hasLeader)));

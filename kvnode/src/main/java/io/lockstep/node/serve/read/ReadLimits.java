@@ -11,7 +11,7 @@ import java.time.Duration;
  *       ({@code RpcLimits.Requests.timeout}).
  *   <li>{@code roundTimeout} is how long a round may take to find its index. Then its reads join a new round, so that
  *       one lost message does not make them time out. The same timeout applies when the leader finds the index for
- *       another member, because that member would ignore a later answer.
+ *       another member, because that member would ignore a later answer. It is longer while CPU time is short.
  *   <li>Once the index is known, only the deadline counts: a node that applies slowly answers late, but it answers.
  *   <li>A read that still needs a leader and finds none is refused halfway to its deadline, within limits that
  *       {@link LeaderPatience} derives from {@code electionTimeout}.

@@ -51,6 +51,7 @@ class ReadRounds {
     private boolean stopped;
     private long pausedUntilNanos;
     private boolean leaderKnown;
+    private long extensionNanos;
 
     private long begunTotal;
     private long failedTotal;
@@ -214,6 +215,12 @@ class ReadRounds {
         }
     }
 
+    /** See {@link ReadGate#onCpuPressure}. */
+    final void cpuPressure(boolean isShort, long lostNanos) {
+        inFlight.setShortOfCpu(isShort);
+        extensionNanos = lostNanos;
+    }
+
     /** Ends overdue reads and abandons rounds that take too long. Called on every clock tick. */
     void tick(long nowNanos, boolean hasLeader) {
         leaderTimeout.observe(hasLeader, nowNanos);
@@ -226,7 +233,8 @@ class ReadRounds {
     }
 
     void abandonOverdueRounds(long nowNanos) {
-        inFlight.removeBegunBefore(nowNanos - limits.roundTimeout().toNanos()).forEach(this::requeue);
+        inFlight.removeBegunBefore(nowNanos - limits.roundTimeout().toNanos() - extensionNanos)
+                .forEach(this::requeue);
     }
 
     void failOverdueReads(long nowNanos) {

@@ -31,9 +31,15 @@ final class RoundsInFlight {
 
     private int longInARow;
     private long spacingNanos;
+    private boolean isShortOfCpu;
+
+    /** More rounds would only lengthen those that wait for CPU time. */
+    void setShortOfCpu(boolean isShort) {
+        isShortOfCpu = isShort;
+    }
 
     boolean overlaps() {
-        return longInARow == LONG_IN_A_ROW;
+        return longInARow == LONG_IN_A_ROW && !isShortOfCpu;
     }
 
     boolean allowsAnother(long nowNanos) {

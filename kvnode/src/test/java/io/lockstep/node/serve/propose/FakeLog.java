@@ -125,6 +125,11 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
     }
 
     @Override
+    public boolean isShortOfCpu() {
+        return false;
+    }
+
+    @Override
     public long applyLag() {
         return 0;
     }

@@ -86,6 +86,13 @@ class SendWindowTest {
     }
 
     @Test
+    void opensFrom_longRoundsWhileCpuIsShort_sendsOnlyLargeEntriesBehindTheFirst() {
+        assertThat(window.opensFromIfShortOfCpu()).isZero();
+        window.sent(1);
+        assertThat(window.opensFromIfShortOfCpu()).isEqualTo(64 << 10);
+    }
+
+    @Test
     void opensFrom_largerEntryThanTheWindow_goesOutAlone() {
         assertThat(isOpen(window)).isTrue();
         window.sent(SendWindow.MAX_BYTES);

@@ -78,6 +78,17 @@ class OverlappingReadRoundsTest {
     }
 
     @Test
+    void rounds_whileCpuIsShort_doNotOverlap_andMayTakeLonger() {
+        reads.rounds.cpuPressure(true, 2_000 * MILLI);
+        WaitingRead first = reads.read();
+        reads.read();
+        reads.pass(3_000);
+        assertThat(reads.begun).hasSize(1);
+        reads.answer(reads.begun.get(0), 0);
+        assertThat(first.answer).isCompleted();
+    }
+
+    @Test
     void leadershipChanged_abandonsEveryRound() {
         List<WaitingRead> all = List.of(reads.read(), reads.read());
         reads.changeLeader();
