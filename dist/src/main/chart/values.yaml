@@ -25,7 +25,7 @@ storage:
 user: auto
 
 # A member sizes itself by its memory limit, from 512Mi on: see docs/operate/sizing.md.
-# No limit for the CPU: a member that is throttled misses heartbeats.
+# No limit for the CPU: a member that is throttled answers more slowly.
 resources:
   requests: {cpu: 500m, memory: 1536Mi}
   limits: {memory: 1536Mi}
