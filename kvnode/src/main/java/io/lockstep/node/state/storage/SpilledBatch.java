@@ -3,6 +3,7 @@ package io.lockstep.node.state.storage;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * {@link SpillGuard} hides the pieces from new snapshots and from a restart.
  */
 final class SpilledBatch implements AutoCloseable {
+    private static final long ROLLBACK_PIECE_BYTES = 1 << 20;
+
     private final Database database;
     private final MetaRowCache metaRows;
     private final KeyJournal commandKeys;
@@ -77,11 +80,31 @@ final class SpilledBatch implements AutoCloseable {
         if (before == null) {
             return;
         }
-        RowRestorer restorer = new RowRestorer(database, metaRows, before);
-        ColumnFamily[] families = ColumnFamily.values();
-        commandKeys.forEach(0, (key, ordinal) -> restorer.add(families[ordinal], key));
-        restorer.flush();
+        RowChanges piece = new RowChanges();
+        long[] bytes = new long[1];
+        commandKeys.forEach(0, (key, ordinal) -> {
+            ColumnFamily family = ColumnFamily.values()[ordinal];
+            byte[] value = rowIn(before, family, key);
+            piece.of(family).put(key, value);
+            bytes[0] += ApplyBatch.rowBytes(key, value);
+            if (bytes[0] >= ROLLBACK_PIECE_BYTES) {
+                piece.write(database, metaRows, bytes[0]);
+                piece.clear();
+                bytes[0] = 0;
+            }
+        });
+        piece.write(database, metaRows, bytes[0]);
         commitCommand();
+    }
+
+    private static byte[] rowIn(Snapshot snapshot, ColumnFamily family, byte[] key) {
+        if (family != ColumnFamily.VALUES) {
+            return Objects.requireNonNullElse(snapshot.get(family, key), ApplyBatch.DELETED);
+        }
+        // A get would take a missing large value for corruption.
+        try (Cursor row = snapshot.cursor(family, key, RowReader.successor(key))) {
+            return row.valid() ? row.value() : ApplyBatch.DELETED;
+        }
     }
 
     @Override
