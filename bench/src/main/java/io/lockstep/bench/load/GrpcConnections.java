@@ -49,6 +49,9 @@ public final class GrpcConnections extends LoadClient {
 
     private final String timeout;
 
+    /** Set before the first call; null if only the server enforces the timeout. */
+    private @Nullable Duration deadlineAfter;
+
     public GrpcConnections(LoadSpec.Target target) {
         this(target, CALL_TIMEOUT);
     }
@@ -90,6 +93,13 @@ public final class GrpcConnections extends LoadClient {
         return targets;
     }
 
+    /** Connects as applications do: a call is cancelled at its deadline, even if it still waits in this process. */
+    public static GrpcConnections withDeadlines(LoadSpec.Target target, Duration callTimeout) {
+        GrpcConnections connections = new GrpcConnections(target, callTimeout);
+        connections.deadlineAfter = callTimeout;
+        return connections;
+    }
+
     /** Connects as etcd's client does: one connection to each member, and round robin over the members that are up. */
     public static GrpcConnections toMembersThatAreUp(List<String> endpoints) {
         return new GrpcConnections(
@@ -125,7 +135,9 @@ public final class GrpcConnections extends LoadClient {
             int connection, MethodDescriptor<Q, A> method, Q request, Completion completion) {
         Metadata headers = new Metadata();
         headers.put(GRPC_TIMEOUT, timeout);
-        send(channels.get(connection).newCall(method, CallOptions.DEFAULT), headers, request, completion);
+        CallOptions options =
+                deadlineAfter == null ? CallOptions.DEFAULT : CallOptions.DEFAULT.withDeadlineAfter(deadlineAfter);
+        send(channels.get(connection).newCall(method, options), headers, request, completion);
     }
 
     /** Starts a put outside a load. Unlike the calls of a load, it fails at the timeout even if the server hangs. */

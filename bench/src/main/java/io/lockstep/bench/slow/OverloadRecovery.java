@@ -41,7 +41,8 @@ final class OverloadRecovery {
         cluster.run(SlowCluster.ALL, Loads.FULL_MIX.lasting(size.seconds()));
         List<String> endpoints = cluster.endpoints(SlowCluster.ALL);
         try (LeaseLoad leases = new LeaseLoad(endpoints, LEASES, TTL_SECONDS);
-                GrpcConnections clients = new GrpcConnections(LoadSpec.Target.of(endpoints, 1), CALL_TIMEOUT)) {
+                GrpcConnections clients =
+                        GrpcConnections.withDeadlines(LoadSpec.Target.of(endpoints, 1), CALL_TIMEOUT)) {
             leases.grant();
             long term = cluster.term();
             cluster.limitCpu(SlowCluster.ALL, size.millicores());
