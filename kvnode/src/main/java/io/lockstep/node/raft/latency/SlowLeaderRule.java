@@ -33,6 +33,9 @@ final class SlowLeaderRule {
     /** A member has CPU time to spare if it waits for less than this. */
     private static final int SPARE_CPU_PERCENT = 3;
 
+    /** From this on, a member's own backlog can explain any delay. */
+    private static final int STARVED_PERCENT = 50;
+
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     /** A transfer that fails blocks writes for an election timeout. */
@@ -106,16 +109,22 @@ final class SlowLeaderRule {
             // Late round trips on all links must not hide a slow disk.
             boolean isFaster = SlowPart.isMuchSlower(ownMicros, micros)
                     || (micros < ownMicros && commit.isMuchSlowerOnGoodLinks(member));
-            // A member that waits for its CPU as a follower would wait as long as this one if it led.
-            long pauseMicros = member.getCpuWaitPercent() < SPARE_CPU_PERCENT
-                    ? 0
-                    : Math.max(
-                            SlowPart.pauseMicros(member), SlowPart.pauseMicros(LatencySamples.reportOf(self, members)));
-            boolean gainsDespitePauses = ownMicros - micros > 2 * pauseMicros;
+            boolean gainsDespitePauses =
+                    ownMicros - micros > cpuMarginMicros(LatencySamples.reportOf(self, members), member);
             if (id != self && member.getCanLead() && isComparable && isFaster && gainsDespitePauses) {
                 faster.add(new Handover(id, member.getName(), micros, ownMicros));
             }
         });
         return faster.stream().min(Comparator.comparingLong(Handover::commitMicros));
+    }
+
+    /** Returns the gain that waiting for CPUs can feign. A member that waits as a follower would wait longer as the leader. */
+    private static long cpuMarginMicros(LatencyReport leader, LatencyReport successor) {
+        if (successor.getCpuWaitPercent() < SPARE_CPU_PERCENT) {
+            return 0;
+        }
+        return leader.getCpuWaitPercent() >= STARVED_PERCENT
+                ? Long.MAX_VALUE
+                : 2 * Math.max(SlowPart.pauseMicros(leader), SlowPart.pauseMicros(successor));
     }
 }

@@ -34,7 +34,7 @@ class SlowLeaderRuleTest {
 
     @Test
     void leader_thatIsThrottled_handsOverOnlyToAMemberWithSpareCpu() {
-        cluster.slowDisk(0, 92);
+        cluster.slowDisk(0, 400);
         cluster.cpuWaitPercent = member -> member == 0 ? 70 : 10;
         assertThat(cluster.run(60).handoverSeconds).isEmpty();
         cluster.cpuWaitPercent = member -> member == 0 ? 70 : 0;
