@@ -6,11 +6,13 @@ import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ResponseMemoryLimits;
 import io.lockstep.node.rpc.RpcCall;
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -74,8 +76,8 @@ public final class OpenCallLimiter {
     }
 
     /** Counts the refusal of a call that has waited too long to be read. */
-    public void reportLate(RpcCall call) {
-        admission.report("unread_calls", call.clientId());
+    public void reportLate(@Nullable SocketAddress client) {
+        admission.report("unread_calls", new ClientId("", client == null ? "a local client" : client));
     }
 
     /**

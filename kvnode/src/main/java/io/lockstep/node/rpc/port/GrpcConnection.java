@@ -36,7 +36,7 @@ final class GrpcConnection {
     private final Channel channel;
     private final GrpcHttp2ConnectionHandler handler;
     private final Http2Connection.PropertyKey unreadRequests;
-    private final SocketBacklog backlog = new SocketBacklog(System.nanoTime());
+
     private int largeAnswers;
     private int startingStream;
     private boolean flushScheduled;
@@ -101,25 +101,12 @@ final class GrpcConnection {
         return writes == null ? 0 : writes.largeBytes() - channel.bytesBeforeWritable();
     }
 
-    /** Counts a call that was just read, and returns how long it has waited in the socket at least. */
-    long onCall() {
-        if (!backlog.isInTurn()) {
-            loop().execute(() -> backlog.endTurn(System.nanoTime()).ifPresent(this::ping));
-        }
-        return backlog.onCall(System.nanoTime());
-    }
-
-    private void ping(long payload) {
+    void ping(long payload) {
         ChannelHandlerContext context = channel.pipeline().context(handler);
         if (context != null) {
             var unused = handler.encoder().writePing(context, false, payload, channel.newPromise());
             flushSoon();
         }
-    }
-
-    /** Returns false if gRPC has sent that ping. */
-    boolean onPingAnswered(long payload) {
-        return backlog.onAnswer(payload);
     }
 
     void pinged() {

@@ -12,7 +12,9 @@ import java.util.concurrent.TimeUnit;
  * their client has given up, while its newer calls and its keep-alives wait behind them.
  *
  * <p><b>Rule.</b> While each turn of the event loop finds a crowd of calls, the member pings the client. A call that is read
- * before the answer to a ping was sent before that ping arrived, and so is about as old as the ping, or older.
+ * before the answer to a ping was sent before that ping arrived, and so is about as old as the ping, or older. It is refused
+ * after half of its timeout, so that its client learns in time that it was not executed. If even refusing is too slow, and the
+ * calls have long expired, the connection is closed. That discards the backlog, and the client can renew its leases again.
  *
  * <p>This class has no clock or I/O. The connection's event loop calls it.
  */
@@ -20,18 +22,33 @@ final class SocketBacklog {
     /** Even the smallest of the {@link TimeSlicedReads} has this many small calls. Flow control limits the large ones. */
     static final int CROWD = 8;
 
+    /** A ping may need this long for its round trip alone. */
+    private static final long MIN_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final long PING_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int MAX_PINGS = 128;
 
     /** The upper half of a ping's payload, which tells it from gRPC's own. */
     private static final long MARK = 0x6c6f636bL;
+
+    /** A few calls with a short timeout must not cost the others their connection. */
+    static final int MAX_EXPIRED_IN_A_ROW = 500;
+
+    private static final long MIN_AGE_TO_CLOSE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    enum Verdict {
+        SERVE,
+        REFUSE,
+        CLOSE
+    }
 
     private record Ping(long payload, long sentNanos) {}
 
     private final Queue<Ping> unanswered = new ArrayDeque<>(0);
     private int pings;
     private int callsInTurn;
+    private int expiredInARow;
     private long turnEndedNanos;
     private long nextPingNanos;
 
@@ -44,9 +61,23 @@ final class SocketBacklog {
         return callsInTurn > 0;
     }
 
-    /** Counts a call that was just read, and returns how long it has waited at least. */
-    long onCall(long nowNanos) {
-        if (callsInTurn++ == 0 && nowNanos - turnEndedNanos > IDLE_NANOS) {
+    /** Judges a call whose headers were just read. */
+    Verdict onCall(long timeoutNanos, long nowNanos) {
+        long ageNanos = ageNanos(nowNanos);
+        callsInTurn++;
+        expiredInARow = ageNanos > Math.max(timeoutNanos, MIN_AGE_TO_CLOSE_NANOS) ? expiredInARow + 1 : 0;
+        if (expiredInARow == MAX_EXPIRED_IN_A_ROW) {
+            return Verdict.CLOSE;
+        }
+        return ageNanos > Math.max(timeoutNanos / 2, MIN_AGE_NANOS) ? Verdict.REFUSE : Verdict.SERVE;
+    }
+
+    boolean exists(long nowNanos) {
+        return ageNanos(nowNanos) > MIN_AGE_NANOS;
+    }
+
+    private long ageNanos(long nowNanos) {
+        if (!isInTurn() && nowNanos - turnEndedNanos > IDLE_NANOS) {
             onDrained(nowNanos);
         }
         Ping oldest = unanswered.peek();

@@ -51,6 +51,7 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
     private final Http2ConnectionHandler handler;
     private final Http2Connection.PropertyKey served;
     private final Credentials credentials;
+    private final SocketBacklog backlog = new SocketBacklog(System.nanoTime());
 
     /** The headers that are held back, by stream id. Bounded by the limit on streams per connection. */
     private final IntObjectMap<Held> held = new IntObjectHashMap<>();
@@ -80,6 +81,7 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
             Map<AsciiString, UnaryMethod<?, ?>> methods, GrpcConnection connection, Credentials credentials) {
         UnaryFastPath fastPath = new UnaryFastPath(methods, connection, credentials);
         fastPath.handler.decoder().frameListener(fastPath);
+        fastPath.handler.decoder().frameListener(new BacklogShedder(methods, connection, fastPath.backlog));
         fastPath.handler.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
@@ -145,13 +147,6 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
     public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
         connection.pinged();
         super.onPingRead(ctx, data);
-    }
-
-    @Override
-    public void onPingAckRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
-        if (!connection.onPingAnswered(data)) {
-            super.onPingAckRead(ctx, data);
-        }
     }
 
     /**
@@ -233,10 +228,10 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
 
     /**
      * Passes calls whose requests are still missing to gRPC, which counts them and enforces their deadlines. Calls that
-     * have only just arrived stay here.
+     * have only just arrived stay here. So do all while their requests may be waiting in the socket.
      */
     private void handOverLate(ChannelHandlerContext ctx, List<Integer> streams) {
-        for (int stream : streams) {
+        for (int stream : backlog.exists(System.nanoTime()) ? List.<Integer>of() : streams) {
             try {
                 handOver(ctx, stream);
             } catch (Http2Exception e) {

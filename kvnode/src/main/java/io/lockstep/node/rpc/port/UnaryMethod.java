@@ -9,8 +9,8 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.auth.Credentials;
-import io.lockstep.node.rpc.http.json.GrpcTimeout;
 import io.lockstep.node.rpc.intake.AdmissionComponents;
+import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +22,7 @@ record UnaryMethod<Q extends Message, R>(
     }
 
     /**
-     * Starts and counts a call. Rejects it and returns null if too many calls are open, or if it has spent half of its
-     * time in the socket. Its client then learns in time that it was not executed.
+     * Starts and counts a call. If too many calls are open, rejects it and returns null.
      *
      * @param clientNanos the time until the client's deadline; {@link Long#MAX_VALUE} if it has none
      */
@@ -37,19 +36,24 @@ record UnaryMethod<Q extends Message, R>(
         if (connection != null && rpc.mayAnswerInPieces()) {
             call.enableChunkedResponse();
         }
-        boolean isLate = connection != null
-                && clientNanos != GrpcTimeout.NONE
-                && connection.onCall() > Math.max(0, clientNanos / 2);
-        if (isLate) {
-            components.openCalls().reportLate(call);
-        }
-        Runnable onEnd = isLate ? null : components.openCalls().begin(call, metadata);
+        Runnable onEnd = components.openCalls().begin(call, metadata);
         if (onEnd == null) {
-            Status tooMany = ErrorMapping.of(KvError.TOO_MANY_REQUESTS);
-            metrics.ended(tooMany);
-            reply.close(tooMany, Map.of());
+            refuse(reply);
             return null;
         }
         return new UnaryCall<>(this, call, reply, onEnd);
+    }
+
+    /** Refuses a call that has waited too long to be read. */
+    void refuseLate(GrpcConnection connection, Http2Stream stream) {
+        metrics.begun();
+        components.openCalls().reportLate(connection.client());
+        refuse(new FastPathReply<>(rpc.method(), connection, stream));
+    }
+
+    private void refuse(UnaryReply<R> reply) {
+        Status tooMany = ErrorMapping.of(KvError.TOO_MANY_REQUESTS);
+        metrics.ended(tooMany);
+        reply.close(tooMany, Map.of());
     }
 }

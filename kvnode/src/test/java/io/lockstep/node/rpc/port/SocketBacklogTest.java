@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.rpc.port.SocketBacklog.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,36 +14,44 @@ class SocketBacklogTest {
     private final List<Long> pings = new ArrayList<>();
     private long nowNanos;
 
-    /** Runs turns that are 250 ms apart, and returns the last call's age in milliseconds. */
-    private long turns(int count, int calls) {
-        long ageNanos = 0;
+    /** Runs turns that are 250 ms apart, and returns the verdict on the last call. Calls have 4 s. */
+    private Verdict turns(int count, int calls) {
+        Verdict verdict = Verdict.SERVE;
         for (int turn = 0; turn < count; turn++) {
             nowNanos += 250 * MILLI;
             for (int call = 0; call < calls; call++) {
-                ageNanos = backlog.onCall(nowNanos);
+                verdict = backlog.onCall(4_000 * MILLI, nowNanos);
             }
             backlog.endTurn(nowNanos).ifPresent(pings::add);
         }
-        return ageNanos / MILLI;
+        return verdict;
     }
 
     @Test
-    void calls_areAsOldAsTheFirstUnansweredPing() {
-        assertThat(turns(9, SocketBacklog.CROWD)).isEqualTo(2_000);
+    void calls_behindAPingOfHalfTheirTimeout_areRefused() {
+        assertThat(turns(9, SocketBacklog.CROWD)).isEqualTo(Verdict.SERVE);
+        assertThat(turns(1, SocketBacklog.CROWD)).isEqualTo(Verdict.REFUSE);
         assertThat(backlog.onAnswer(0xDEAD)).isFalse();
         assertThat(backlog.onAnswer(pings.get(5))).isTrue();
-        assertThat(turns(1, SocketBacklog.CROWD)).isEqualTo(750);
+        assertThat(turns(1, SocketBacklog.CROWD)).isEqualTo(Verdict.SERVE);
     }
 
     @Test
     void client_withoutABacklog_isNotPinged_andNeedNotAnswer() {
-        assertThat(turns(9, 1)).isZero();
+        assertThat(turns(9, 1)).isEqualTo(Verdict.SERVE);
         assertThat(pings).isEmpty();
         turns(9, SocketBacklog.CROWD);
-        assertThat(turns(2, 1)).isZero();
+        assertThat(turns(2, 1)).isEqualTo(Verdict.SERVE);
         turns(9, SocketBacklog.CROWD);
-        nowNanos += 1_000 * MILLI;
-        assertThat(turns(1, 1)).isZero();
+        nowNanos += 2_000 * MILLI;
+        assertThat(turns(1, 1)).isEqualTo(Verdict.SERVE);
+    }
+
+    @Test
+    void manyCalls_thatHaveExpired_closeTheConnection() {
+        turns(17, SocketBacklog.CROWD);
+        assertThat(turns(1, SocketBacklog.MAX_EXPIRED_IN_A_ROW - 1)).isEqualTo(Verdict.REFUSE);
+        assertThat(turns(1, 1)).isEqualTo(Verdict.CLOSE);
     }
 
     @Test
