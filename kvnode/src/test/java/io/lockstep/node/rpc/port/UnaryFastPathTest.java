@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.port;
 
 import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +14,7 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
+import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.JsonPaths;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMethodTable;
@@ -23,7 +25,9 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -169,6 +173,31 @@ class UnaryFastPathTest {
                 }
             }
         });
+    }
+
+    @Test
+    @Tag("slow")
+    void crowdOfCalls_aheadOfAPingsAnswer_isRefused_andThenDisconnected() throws Exception {
+        Http2Headers headers = RawHttp2.headersOf(PUT).set("grpc-timeout", "1S");
+        Set<String> outcomes = new LinkedHashSet<>();
+        try (RawHttp2 client = connect()) {
+            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+            assertThatIOException().isThrownBy(() -> {
+                for (int stream = 1; System.nanoTime() < endNanos; ) {
+                    for (int call = 0; call < 2 * SocketBacklog.CROWD; call++, stream += 2) {
+                        client.headers(stream, headers).data(stream, RawHttp2.framed(put(2)), true);
+                    }
+                    outcomes.add(
+                            client.allow(0, 1_000).answer(stream - 2).fields.get("grpc-status"));
+                }
+            });
+        }
+        assertThat(outcomes)
+                .containsExactly(
+                        "0",
+                        Integer.toString(ErrorMapping.of(KvError.TOO_MANY_REQUESTS)
+                                .getCode()
+                                .value()));
     }
 
     static Stream<Arguments> unusualRequests() {
