@@ -2,14 +2,17 @@ package io.lockstep.node.rpc.port;
 
 import io.lockstep.node.rpc.http.json.GrpcTimeout;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BacklogShedder extends Http2FrameListenerDecorator {
     private static final Logger LOG = LoggerFactory.getLogger(BacklogShedder.class);
+    private static final long CLOSE_DELAY_MILLIS = 200;
 
     private final Map<AsciiString, UnaryMethod<?, ?>> methods;
     private final GrpcConnection connection;
@@ -68,12 +72,26 @@ final class BacklogShedder extends Http2FrameListenerDecorator {
             LOG.warn(
                     "closing the connection of {}, whose calls expire before this member can read them: send fewer, or give the member more CPU time",
                     connection.client());
-            ctx.executor().execute(() -> {
-                var unused = ctx.close();
-            });
+            ctx.executor().execute(() -> close(ctx));
         }
         // Refusals would pile up for a client that does not read.
         return verdict != SocketBacklog.Verdict.SERVE && ctx.channel().isWritable();
+    }
+
+    /** The GOAWAY tells the client which calls were not read. It gets a moment to arrive, since closing resets the socket. */
+    private void close(ChannelHandlerContext ctx) {
+        ctx.channel().config().setAutoRead(false);
+        int lastRead = connection.handler().connection().remote().lastStreamCreated();
+        ByteBuf reason = ByteBufUtil.writeAscii(ctx.alloc(), "calls expire unread");
+        var unused = connection.handler().goAway(ctx, lastRead, Http2Error.NO_ERROR.code(), reason, ctx.newPromise());
+        connection.flush();
+        var unusedToo = ctx.executor()
+                .schedule(
+                        () -> {
+                            var unusedAsWell = ctx.close();
+                        },
+                        CLOSE_DELAY_MILLIS,
+                        TimeUnit.MILLISECONDS);
     }
 
     @Override

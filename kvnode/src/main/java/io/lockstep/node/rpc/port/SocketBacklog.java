@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Problem.</b> A call's timeout begins when it is read. So an overloaded member would execute thousands of calls that
  * their client has given up, while its newer calls and its keep-alives wait behind them.
  *
- * <p><b>Rule.</b> While each turn of the event loop finds a crowd of calls, the member pings the client. A call that is read
+ * <p><b>Rule.</b> While the connection fills its turns of the event loop with calls, the member pings the client. A call that is read
  * before the answer to a ping was sent before that ping arrived, and so is about as old as the ping, or older. It is refused
  * after half of its timeout, so that its client learns in time that it was not executed. If even refusing is too slow, and the
  * calls have long expired, the connection is closed. That discards the backlog, and the client can renew its leases again.
@@ -19,8 +19,14 @@ import java.util.concurrent.TimeUnit;
  * <p>This class has no clock or I/O. The connection's event loop calls it.
  */
 final class SocketBacklog {
-    /** Even the smallest of the {@link TimeSlicedReads} has this many small calls. Flow control limits the large ones. */
-    static final int CROWD = 8;
+    /** A turn is full with this many calls, or with a few that take half of their {@link TimeSlicedReads time slice}. */
+    static final int CROWD = 256;
+
+    private static final int FEW = 8;
+    private static final long FULL_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** One short turn proves nothing, because a backlog also has runs of other frames. */
+    private static final int SHORT_TURNS_TO_DRAIN = 3;
 
     /** A ping may need this long for its round trip alone. */
     private static final long MIN_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -49,6 +55,8 @@ final class SocketBacklog {
     private int pings;
     private int callsInTurn;
     private int expiredInARow;
+    private int shortTurns;
+    private long turnBegunNanos;
     private long turnEndedNanos;
     private long nextPingNanos;
 
@@ -64,6 +72,7 @@ final class SocketBacklog {
     /** Judges a call whose headers were just read. */
     Verdict onCall(long timeoutNanos, long nowNanos) {
         long ageNanos = ageNanos(nowNanos);
+        turnBegunNanos = isInTurn() ? turnBegunNanos : nowNanos;
         callsInTurn++;
         expiredInARow = ageNanos > Math.max(timeoutNanos, MIN_AGE_TO_CLOSE_NANOS) ? expiredInARow + 1 : 0;
         if (expiredInARow == MAX_EXPIRED_IN_A_ROW) {
@@ -86,12 +95,14 @@ final class SocketBacklog {
 
     /** Returns the payload of a ping, if one is due. */
     OptionalLong endTurn(long nowNanos) {
-        if (callsInTurn < CROWD) {
+        boolean isFull = callsInTurn >= (nowNanos - turnBegunNanos < FULL_TURN_NANOS ? CROWD : FEW);
+        shortTurns = isFull ? 0 : Math.min(shortTurns + 1, SHORT_TURNS_TO_DRAIN);
+        if (shortTurns == SHORT_TURNS_TO_DRAIN) {
             onDrained(nowNanos);
         }
         callsInTurn = 0;
         turnEndedNanos = nowNanos;
-        if (nowNanos - nextPingNanos < 0 || unanswered.size() == MAX_PINGS) {
+        if (!isFull || nowNanos - nextPingNanos < 0 || unanswered.size() == MAX_PINGS) {
             return OptionalLong.empty();
         }
         nextPingNanos = nowNanos + PING_INTERVAL_NANOS;

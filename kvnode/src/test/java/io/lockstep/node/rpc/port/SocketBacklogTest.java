@@ -38,10 +38,10 @@ class SocketBacklogTest {
 
     @Test
     void client_withoutABacklog_isNotPinged_andNeedNotAnswer() {
-        assertThat(turns(9, 1)).isEqualTo(Verdict.SERVE);
+        assertThat(turns(20, 12)).isEqualTo(Verdict.SERVE);
         assertThat(pings).isEmpty();
         turns(9, SocketBacklog.CROWD);
-        assertThat(turns(2, 1)).isEqualTo(Verdict.SERVE);
+        assertThat(turns(4, 1)).isEqualTo(Verdict.SERVE);
         turns(9, SocketBacklog.CROWD);
         nowNanos += 2_000 * MILLI;
         assertThat(turns(1, 1)).isEqualTo(Verdict.SERVE);

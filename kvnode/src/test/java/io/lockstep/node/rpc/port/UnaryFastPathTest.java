@@ -2,7 +2,7 @@ package io.lockstep.node.rpc.port;
 
 import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -24,8 +24,9 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import java.io.IOException;
+import java.net.SocketException;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -179,25 +180,26 @@ class UnaryFastPathTest {
     @Tag("slow")
     void crowdOfCalls_aheadOfAPingsAnswer_isRefused_andThenDisconnected() throws Exception {
         Http2Headers headers = RawHttp2.headersOf(PUT).set("grpc-timeout", "1S");
-        Set<String> outcomes = new LinkedHashSet<>();
+        String tooMany = Integer.toString(
+                ErrorMapping.of(KvError.TOO_MANY_REQUESTS).getCode().value());
+        Set<String> outcomes = new HashSet<>();
         try (RawHttp2 client = connect()) {
-            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            assertThatIOException().isThrownBy(() -> {
+            long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            Throwable end = catchThrowable(() -> {
                 for (int stream = 1; System.nanoTime() < endNanos; ) {
                     for (int call = 0; call < 2 * SocketBacklog.CROWD; call++, stream += 2) {
                         client.headers(stream, headers).data(stream, RawHttp2.framed(put(2)), true);
                     }
                     outcomes.add(
-                            client.allow(0, 1_000).answer(stream - 2).fields.get("grpc-status"));
+                            client.allow(0, 10_000).answer(stream - 2).fields.get("grpc-status"));
                 }
             });
+            if (!(end instanceof SocketException)) { // on a busy machine, the reset may overtake the GOAWAY
+                assertThat(end).hasMessage("disconnected: calls expire unread");
+            }
+            assertThat(client.soFar(1).fields).containsEntry("grpc-status", "0");
         }
-        assertThat(outcomes)
-                .containsExactly(
-                        "0",
-                        Integer.toString(ErrorMapping.of(KvError.TOO_MANY_REQUESTS)
-                                .getCode()
-                                .value()));
+        assertThat(outcomes).contains(tooMany);
     }
 
     static Stream<Arguments> unusualRequests() {
