@@ -112,7 +112,8 @@ final class RaftNode {
             return;
         }
         long deadlineNanos = System.nanoTime()
-                + TimeUnit.MILLISECONDS.toNanos(jraft.getOptions().getElectionTimeoutMs());
+                + config.electionTimeout().toNanos()
+                + transport.cpu().extensionNanos(transferee.memberId());
         try {
             while ((view.leads() || !view.leadership().isKnown())
                     && transport.isUsable(transferee.memberId())

@@ -26,6 +26,7 @@ record LostTime(long probedNanos, long dueNanos, long recentNanos, double share)
     private static final long CALM_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(137);
     private static final double CALM_SHARE = 0.01;
     private static final double MEMORY_NANOS = 1e9;
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     static LostTime none(long nowNanos) {
@@ -36,7 +37,8 @@ record LostTime(long probedNanos, long dueNanos, long recentNanos, double share)
         long listenedNanos = dueNanos - probedNanos;
         long lateNanos = lateNanos(nowNanos);
         long recent = (long) (recentNanos * (1 - listenedNanos / MEMORY_NANOS)) + lateNanos;
-        long pauseNanos = Math.min(lateNanos, PERIOD_NANOS);
+        // A longer pause counts only if it repeats, as under a limit with a longer period.
+        long pauseNanos = Math.min(lateNanos, Math.max(PERIOD_NANOS, Math.min(recentNanos, MAX_PAUSE_NANOS)));
         double nextShare = share + (pauseNanos - share * (listenedNanos + pauseNanos)) / MEMORY_NANOS;
         long intervalNanos = nextShare < CALM_SHARE ? CALM_INTERVAL_NANOS : INTERVAL_NANOS;
         return new LostTime(nowNanos, nowNanos + intervalNanos, Math.min(recent, MAX_NANOS), nextShare);
@@ -49,7 +51,7 @@ record LostTime(long probedNanos, long dueNanos, long recentNanos, double share)
 
     /** Returns the time that a member with this share loses for each second of listening. */
     static long nanosAt(int percent) {
-        return Math.min((long) MEMORY_NANOS * percent / Math.max(1, 100 - percent), MAX_NANOS);
+        return Math.min(TimeUnit.SECONDS.toNanos(percent) / Math.max(1, 100 - percent), MAX_NANOS);
     }
 
     private long lateNanos(long nowNanos) {

@@ -124,6 +124,7 @@ final class SlowLeaderRule {
             return 0;
         }
         return leader.getCpuWaitPercent() >= STARVED_PERCENT
+                        && successor.getCpuWaitPercent() >= CpuPressure.SHORT_PERCENT
                 ? Long.MAX_VALUE
                 : 2 * Math.max(SlowPart.pauseMicros(leader), SlowPart.pauseMicros(successor));
     }

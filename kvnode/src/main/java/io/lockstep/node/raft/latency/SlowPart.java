@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * A member's disk or link that is much slower than the others', or its lack of CPU time.
  *
  * @param member the member's name
- * @param figure in microseconds; for {@link Kind#LOSS} in percent
+ * @param figure in microseconds; for {@link Kind#LOSS} and {@link Kind#CPU} in percent
  * @param othersFigure the worst figure of the members that are not slow
  */
 public record SlowPart(long memberId, String member, Kind kind, long figure, long othersFigure) {

@@ -9,14 +9,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LostTimeTest {
     private static final long MILLI = 1_000_000;
 
+    private long periodNanos = LostTime.PERIOD_NANOS;
     private LostTime lost = LostTime.none(0);
 
     /** The process runs only at the beginning of each period, and its timers are a millisecond late. */
     private void run(int seconds, int millisInAPeriod) {
-        long endNanos = lost.probedNanos() + seconds * 1_000 * MILLI;
+        long endNanos = lost.probedNanos() + seconds * 1_000L * MILLI;
         while (lost.dueNanos() < endNanos) {
-            long phase = lost.dueNanos() % LostTime.PERIOD_NANOS;
-            long stopped = phase < millisInAPeriod * MILLI ? 0 : LostTime.PERIOD_NANOS - phase;
+            long phase = lost.dueNanos() % periodNanos;
+            long stopped = phase < millisInAPeriod * MILLI ? 0 : periodNanos - phase;
             lost = lost.afterProbe(lost.dueNanos() + stopped + MILLI);
         }
     }
@@ -26,6 +27,13 @@ class LostTimeTest {
     void share_underALimit_isNearlyTheStoppedTime(int millisInAPeriod, double least, double most) {
         run(4, millisInAPeriod);
         assertThat(lost.share()).isBetween(least, most);
+    }
+
+    @Test
+    void share_underALimitWithALongPeriod_showsToo() {
+        periodNanos = 1_000 * MILLI;
+        run(5, 500);
+        assertThat(lost.share()).isBetween(0.35, 0.75);
     }
 
     @Test

@@ -35,9 +35,9 @@ class SlowLeaderRuleTest {
     @Test
     void leader_thatIsThrottled_handsOverOnlyToAMemberWithSpareCpu() {
         cluster.slowDisk(0, 400);
-        cluster.cpuWaitPercent = member -> member == 0 ? 70 : 10;
+        cluster.cpuWaitPercent = member -> member == 0 ? 70 : 30;
         assertThat(cluster.run(60).handoverSeconds).isEmpty();
-        cluster.cpuWaitPercent = member -> member == 0 ? 70 : 0;
+        cluster.cpuWaitPercent = member -> member == 0 ? 70 : 4;
         assertThat(cluster.run(60).handoverSeconds).hasSize(1);
     }
 
