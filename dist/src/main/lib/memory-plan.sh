@@ -117,6 +117,7 @@ plan_memory() { # the user's options
   read_given_sizes ${from_files-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} $1 ${_JAVA_OPTIONS-}
   [ -n "$limit" ] || return 0
   planned=-Dlockstep.memory.limitMiB=$limit
+  case "${inherited-} $1" in *TieredStopAtLevel=[02-4]* | *-XX:-TieredCompilation*) millicores= ;; esac
   # The optimising compiler needs some 20 s of CPU time, and under a limit its low priority does not protect the calls.
   [ -z "$millicores" ] || planned="$planned -XX:TieredStopAtLevel=1"
   # With stored profiles, Java would also compile all that the rehearsal has used, before it is needed.

@@ -135,6 +135,7 @@ final class LauncherMemoryTest {
         "0::/a, a/cpu.max, 100000 100000, '', 4",
         "0::/a, a/cpu.max, max 100000, '', 4",
         "0::/a, a/cpu.max, 25000 100000, -XX:TieredStopAtLevel=4, 4",
+        "0::/a, a/cpu.max, 25000 100000, -XX:-TieredCompilation, 4",
         "'2:cpu,cpuacct:/a', a/cpu.cfs_quota_us, 50000, '', 1",
         "'2:cpu,cpuacct:/a', a/cpu.cfs_quota_us, -1, '', 4"
     })
