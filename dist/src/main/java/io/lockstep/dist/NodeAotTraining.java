@@ -56,7 +56,7 @@ public final class NodeAotTraining {
         PrintStream errors = System.err;
         try (PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream())) {
             System.setErr(nowhere);
-            NodeProcess.run(() -> {}, "--name", "n1", "--data-dir", file.toString());
+            NodeProcess.run("--name", "n1", "--data-dir", file.toString());
         } finally {
             System.setErr(errors);
             Files.delete(file);

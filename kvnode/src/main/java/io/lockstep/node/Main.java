@@ -1,7 +1,6 @@
 package io.lockstep.node;
 
-import io.lockstep.node.boot.process.DnsCacheTtl;
-import io.lockstep.node.boot.process.JitCompilerPriority;
+import io.lockstep.node.boot.process.DedicatedJvm;
 import io.lockstep.node.boot.process.NodeProcess;
 
 /** The entry point of a node's process. Only this class may end the process. */
@@ -13,9 +12,7 @@ public final class Main {
         if (System.getProperty("com.google.protobuf.use_unsafe_pre22_gencode") == null) {
             System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
         }
-        Runnable logCompilerTrouble = JitCompilerPriority.lower();
-        DnsCacheTtl.shorten();
-        int code = NodeProcess.run(logCompilerTrouble, arguments);
+        int code = DedicatedJvm.runNode(arguments);
         if (code == NodeProcess.EXIT_FATAL) {
             // Shutdown hooks would close the node, which may hang on the part that is broken.
             Runtime.getRuntime().halt(code);

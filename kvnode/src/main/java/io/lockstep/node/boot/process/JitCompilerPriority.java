@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>Java's own flags would also lower the priority of the quick compiler, whose work is urgent. The lowest priority is
  * no better: the node then stalls while it waits for a compiler thread that gets no CPU time.
  */
-public final class JitCompilerPriority {
+final class JitCompilerPriority {
     private static final Path THREADS = Path.of("/proc/self/task");
     private static final int NICER_BY = 10;
     private static final int NICEST = 19;
@@ -34,7 +34,7 @@ public final class JitCompilerPriority {
      *
      * @return logs a failure; run it once the log is configured
      */
-    public static Runnable lower() {
+    static Runnable lower() {
         CompletableFuture<String> trouble = new CompletableFuture<>();
         if (Files.isDirectory(THREADS)) {
             DaemonThreads.newThread(() -> renice(trouble), "lockstep-compiler-priority")

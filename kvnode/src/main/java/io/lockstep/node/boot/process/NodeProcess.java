@@ -84,11 +84,13 @@ public class NodeProcess implements Callable<Integer> {
         this.flags = new NodeFlags(inPlaceOfEtcd);
     }
 
-    /** Returns the exit code. A usage error is one line on standard error.
-     *
-     * @param onStarted runs once the node has started
-     */
-    public static int run(Runnable onStarted, String... arguments) {
+    /** Returns the exit code. A usage error is one line on standard error. */
+    public static int run(String... arguments) {
+        return run(() -> {}, arguments);
+    }
+
+    /** @param onStarted runs once the node has started */
+    static int run(Runnable onStarted, String... arguments) {
         NodeProcess command = new NodeProcess(System.getenv());
         command.onStarted = onStarted;
         CommandLine line = new CommandLine(command);
@@ -170,7 +172,6 @@ public class NodeProcess implements Callable<Integer> {
         Thread stop = new Thread(() -> stop(node), "lockstep-stop");
         Runtime.getRuntime().addShutdownHook(stop);
         SystemdNotifier.reportWhenServing(node, System.getenv());
-
         onStarted.run();
         NativeHeapTrimmer.trimPeriodically();
         awaitQuietly(end);
