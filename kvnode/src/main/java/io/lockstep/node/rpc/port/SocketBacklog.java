@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p><b>Rule.</b> While the connection fills its turns of the event loop with calls, the member pings the client. A call that is read
  * before the answer to a ping was sent before that ping arrived, and so is about as old as the ping, or older. It is refused
- * after half of its timeout, so that its client learns in time that it was not executed. If even refusing is too slow, and the
+ * once it has expired. In a deep backlog half of its timeout is enough, so that its client learns of that in time. If even refusing is too slow, and the
  * calls have long expired, the connection is closed. That discards the backlog, and the client can renew its leases again.
  *
  * <p>This class has no clock or I/O. The connection's event loop calls it.
@@ -38,6 +38,9 @@ final class SocketBacklog {
     /** The upper half of a ping's payload, which tells it from gRPC's own. */
     private static final long MARK = 0x6c6f636bL;
 
+    /** A member that is only young works off a smaller backlog as soon as its code is compiled. */
+    private static final int DEEP_CALLS = 1_000;
+
     /** A few calls with a short timeout must not cost the others their connection. */
     static final int MAX_EXPIRED_IN_A_ROW = 500;
 
@@ -49,10 +52,11 @@ final class SocketBacklog {
         CLOSE
     }
 
-    private record Ping(long payload, long sentNanos) {}
+    private record Ping(long payload, long sentNanos, long callsBefore) {}
 
     private final Queue<Ping> unanswered = new ArrayDeque<>(0);
     private int pings;
+    private long calls;
     private int callsInTurn;
     private int expiredInARow;
     private int shortTurns;
@@ -74,11 +78,16 @@ final class SocketBacklog {
         long ageNanos = ageNanos(nowNanos);
         turnBegunNanos = isInTurn() ? turnBegunNanos : nowNanos;
         callsInTurn++;
+        calls++;
         expiredInARow = ageNanos > Math.max(timeoutNanos, MIN_AGE_TO_CLOSE_NANOS) ? expiredInARow + 1 : 0;
         if (expiredInARow == MAX_EXPIRED_IN_A_ROW) {
             return Verdict.CLOSE;
         }
-        return ageNanos > Math.max(timeoutNanos / 2, MIN_AGE_NANOS) ? Verdict.REFUSE : Verdict.SERVE;
+        Ping oldest = unanswered.peek();
+        boolean isDeep = oldest != null && calls - oldest.callsBefore() > DEEP_CALLS;
+        return ageNanos > Math.max(isDeep ? timeoutNanos / 2 : timeoutNanos, MIN_AGE_NANOS)
+                ? Verdict.REFUSE
+                : Verdict.SERVE;
     }
 
     boolean exists(long nowNanos) {
@@ -107,7 +116,7 @@ final class SocketBacklog {
         }
         nextPingNanos = nowNanos + PING_INTERVAL_NANOS;
         long payload = (MARK << Integer.SIZE) | Integer.toUnsignedLong(++pings);
-        unanswered.add(new Ping(payload, nowNanos));
+        unanswered.add(new Ping(payload, nowNanos, calls));
         return OptionalLong.of(payload);
     }
 

@@ -13,6 +13,7 @@ class SocketBacklogTest {
     private final SocketBacklog backlog = new SocketBacklog(0);
     private final List<Long> pings = new ArrayList<>();
     private long nowNanos;
+    private long callNanos;
 
     /** Runs turns that are 250 ms apart, and returns the verdict on the last call. Calls have 4 s. */
     private Verdict turns(int count, int calls) {
@@ -20,6 +21,7 @@ class SocketBacklogTest {
         for (int turn = 0; turn < count; turn++) {
             nowNanos += 250 * MILLI;
             for (int call = 0; call < calls; call++) {
+                nowNanos += callNanos;
                 verdict = backlog.onCall(4_000 * MILLI, nowNanos);
             }
             backlog.endTurn(nowNanos).ifPresent(pings::add);
@@ -34,6 +36,13 @@ class SocketBacklogTest {
         assertThat(backlog.onAnswer(0xDEAD)).isFalse();
         assertThat(backlog.onAnswer(pings.get(5))).isTrue();
         assertThat(turns(1, SocketBacklog.CROWD)).isEqualTo(Verdict.SERVE);
+    }
+
+    @Test
+    void calls_ofAShallowBacklog_areServedUntilTheyExpire() {
+        callNanos = 2 * MILLI;
+        assertThat(turns(14, 10)).isEqualTo(Verdict.SERVE);
+        assertThat(turns(2, 10)).isEqualTo(Verdict.REFUSE);
     }
 
     @Test
