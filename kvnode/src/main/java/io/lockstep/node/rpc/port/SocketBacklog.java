@@ -79,12 +79,13 @@ final class SocketBacklog {
         turnBegunNanos = isInTurn() ? turnBegunNanos : nowNanos;
         callsInTurn++;
         calls++;
-        expiredInARow = ageNanos > Math.max(timeoutNanos, MIN_AGE_TO_CLOSE_NANOS) ? expiredInARow + 1 : 0;
+        Ping oldest = unanswered.peek();
+        boolean isDeep = oldest != null && calls - oldest.callsBefore() > DEEP_CALLS;
+        expiredInARow = isDeep && ageNanos > Math.max(timeoutNanos, MIN_AGE_TO_CLOSE_NANOS) ? expiredInARow + 1 : 0;
         if (expiredInARow == MAX_EXPIRED_IN_A_ROW) {
             return Verdict.CLOSE;
         }
-        Ping oldest = unanswered.peek();
-        boolean isDeep = oldest != null && calls - oldest.callsBefore() > DEEP_CALLS;
+
         return ageNanos > Math.max(isDeep ? timeoutNanos / 2 : timeoutNanos, MIN_AGE_NANOS)
                 ? Verdict.REFUSE
                 : Verdict.SERVE;

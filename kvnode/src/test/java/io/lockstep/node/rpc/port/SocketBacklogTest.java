@@ -43,6 +43,9 @@ class SocketBacklogTest {
         callNanos = 2 * MILLI;
         assertThat(turns(14, 10)).isEqualTo(Verdict.SERVE);
         assertThat(turns(2, 10)).isEqualTo(Verdict.REFUSE);
+        for (int call = 0; call < SocketBacklog.MAX_EXPIRED_IN_A_ROW; call++) {
+            assertThat(backlog.onCall(4_000 * MILLI, nowNanos)).isEqualTo(Verdict.REFUSE);
+        }
     }
 
     @Test
