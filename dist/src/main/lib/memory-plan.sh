@@ -119,7 +119,8 @@ plan_memory() { # the user's options
   planned=-Dlockstep.memory.limitMiB=$limit
   case "${inherited-} $1" in *TieredStopAtLevel=[02-4]* | *-XX:-TieredCompilation*) millicores= ;; esac
   # The optimising compiler needs some 20 s of CPU time, and under a limit its low priority does not protect the calls.
-  [ -z "$millicores" ] || planned="$planned -XX:TieredStopAtLevel=1"
+  # The quick one starts after 20 calls instead of 200, because interpreting them would build up a backlog of seconds.
+  [ -z "$millicores" ] || planned="$planned -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1"
   # With stored profiles, Java would also compile all that the rehearsal has used, before it is needed.
   [ -z "$millicores" ] || [ ! -r "${cache-}/node.aot" ] || planned="$planned -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
   # glibc has up to eight arenas for each core of the machine, and each keeps what was freed in it.

@@ -40,7 +40,8 @@ record MeasuredServer(SystemUnderTest system, List<String> extraFlags) implement
 
     /** The given options come last, so they win. */
     private static List<String> withQuickCompiler(List<String> javaOptions) {
-        return Stream.concat(Stream.of("-XX:TieredStopAtLevel=1"), javaOptions.stream())
+        return Stream.concat(
+                        Stream.of("-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.1"), javaOptions.stream())
                 .toList();
     }
 
