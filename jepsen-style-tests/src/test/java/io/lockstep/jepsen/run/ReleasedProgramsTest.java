@@ -2,6 +2,7 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.client.Consistency;
 import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Lease;
@@ -93,6 +94,18 @@ final class ReleasedProgramsTest {
                 .build());
     }
 
+    /** A client reads a peer's endpoints from its member list, where a node publishes them just after its start. */
+    private static void awaitPublishedUrls(KvNode started) {
+        try (KvClient own = KvClient.builder().endpoints(endpointOf(started)).build()) {
+            MixedVersionsTest.until(() -> own.cluster()
+                            .members(Consistency.linearizable())
+                            .join()
+                            .getMembers(0)
+                            .getClientURLsCount()
+                    > 0);
+        }
+    }
+
     private static String endpointOf(KvNode node) {
         return "127.0.0.1:" + node.clientAddresses().get(0).getPort();
     }
@@ -165,6 +178,7 @@ final class ReleasedProgramsTest {
     void sharing_withTodaysClient_seesWhatItSawWithItsOwn(Release release, String tour, String oneLine) {
         ReleasedPrograms programs = toursOf(release);
         try (KvNode other = startNode(tour)) {
+            awaitPublishedUrls(other);
             Object then = programs.callWithItsClient(tour + ".share", endpoint, endpointOf(other), tour + "-then/");
             Object today =
                     programs.callWithTodaysClient(tour + ".share", endpoint, endpointOf(other), tour + "-today/");
