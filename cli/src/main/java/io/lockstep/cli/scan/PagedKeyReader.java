@@ -59,11 +59,11 @@ public final class PagedKeyReader {
                 .setMinRevision(revision); // any member with this revision may answer; etcd ignores the field
     }
 
-    /** Returns whether a committed revision is not compacted. The user must be allowed to read the key. */
-    public static boolean isReadable(KvClient client, long revision, ByteString key) {
+    /** Returns whether the revision of a request from {@link #at} is not compacted. */
+    public static boolean isReadable(KvClient client, RangeRequest.Builder request) {
         try {
-            InterruptibleWait.await(client.raw()
-                    .range(at(revision, KeyRange.single(key)).setCountOnly(true).build()));
+            InterruptibleWait.await(
+                    client.raw().range(request.setCountOnly(true).build()));
             return true;
         } catch (ClientException failed) {
             if (ErrorExplainer.isCompacted(failed)) {

@@ -1,6 +1,7 @@
 package io.lockstep.cli.site;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
@@ -9,6 +10,7 @@ import io.lockstep.cli.scan.HistoryWatch;
 import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.GetOptions;
+import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import java.time.Duration;
 import java.util.Collection;
@@ -56,7 +58,7 @@ final class DeletionHistorySearch {
             return;
         }
         WatchResponse end = read(keys, first, newest);
-        if (end.getCompactRevision() > first && (keys.size() == 1 || !endsAtLargeRevision(end, keys.get(0)))) {
+        if (end.getCompactRevision() > first && (keys.size() == 1 || !endsAtLargeRevision(end, keys.get(0), newest))) {
             compactRevision = Math.max(compactRevision, end.getCompactRevision());
             search(keys, end.getCompactRevision(), newest);
         } else if (end.getCanceled() && keys.size() > 1) {
@@ -69,9 +71,12 @@ final class DeletionHistorySearch {
     }
 
     /** Releases up to 0.6.0 give no reason. But unlike after a compaction, the revision before it can still be read. */
-    private boolean endsAtLargeRevision(WatchResponse end, ByteString key) {
+    private boolean endsAtLargeRevision(WatchResponse end, ByteString key, long newest) {
         long before = end.getCompactRevision() - 2;
-        return !end.getCancelReason().isEmpty() || (before > 0 && PagedKeyReader.isReadable(site, before, key));
+        // A promotion may have skipped that revision. As a minimum, it would be refused as a lost site's.
+        RangeRequest.Builder probe =
+                PagedKeyReader.at(before, KeyRange.single(key)).setMinRevision(newest);
+        return !end.getCancelReason().isEmpty() || (before > 0 && PagedKeyReader.isReadable(site, probe));
     }
 
     /** Returns the last answer, which says whether the site has ended the watch. */

@@ -20,6 +20,7 @@ import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
+import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -127,7 +128,9 @@ final class LostChangesExporter {
         for (long from = after; listed < newest; from = listed + 1) {
             long compacted = watch(from, newest);
             if (compacted > 0
-                    && (compacted > listed + 2 || !PagedKeyReader.isReadable(site, listed, PagedKeyReader.ZERO))) {
+                    && (compacted > listed + 2
+                            || !PagedKeyReader.isReadable(
+                                    site, PagedKeyReader.at(listed, KeyRange.single(PagedKeyReader.ZERO))))) {
                 if (listed > after) {
                     throw compactedMeanwhile();
                 }

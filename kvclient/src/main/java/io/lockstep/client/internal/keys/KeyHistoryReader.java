@@ -140,13 +140,14 @@ public final class KeyHistoryReader {
         return answer.getCancelReason().equals(REVISION_TOO_LARGE) || (before > 0 && isReadable(before));
     }
 
+    /** The revision may have been skipped. As a minimum, it would then be refused as a lost site's. */
     private boolean isReadable(long revision) {
         try {
             var unused = BlockingCallAdapter.await(() -> backend.range(RangeRequest.newBuilder()
                     .setKey(keys.key())
                     .setCountOnly(true)
                     .setRevision(revision)
-                    .setMinRevision(revision)
+                    .setMinRevision(newest)
                     .build()));
             return true;
         } catch (ClientException failed) {
