@@ -103,7 +103,7 @@ final class CpuLimitTest {
 
     private boolean hasSupervisor() {
         return ProcessHandle.allProcesses()
-                .anyMatch(process -> process.info().command().orElse("").startsWith(folder.toString()));
+                .anyMatch(process -> process.info().commandLine().orElse("").contains(folder.toString()));
     }
 
     private static void await(BooleanSupplier condition) {
