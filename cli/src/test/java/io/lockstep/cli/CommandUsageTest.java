@@ -8,6 +8,8 @@ import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -164,6 +166,20 @@ final class CommandUsageTest {
 
         assertThat(run("endpoint", "status", "--endpoints", nobody).err().strip())
                 .endsWith("cannot get the status of " + nobody + ": Connection refused");
+    }
+
+    @Test
+    void endpoint_thatIsTooSlow_namesTheOptionForMoreTime() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(run(
+                                    "endpoint",
+                                    "status",
+                                    "--command-timeout=1s",
+                                    "--dial-timeout=1s",
+                                    "--endpoints=127.0.0.1:" + silent.getLocalPort())
+                            .err())
+                    .contains("give more time with --command-timeout");
+        }
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.lockstep.cli.admin;
 
+import io.grpc.Status.Code;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ClientCommand;
@@ -58,8 +59,12 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
     private static String reason(Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-        // Use the reason without the endpoint, because the caller prints the endpoint.
-        String message = cause instanceof ClientException failed ? failed.reason() : cause.getMessage();
+        if (cause instanceof ClientException failed) {
+            // Use the reason without the endpoint, because the caller prints the endpoint.
+            return failed.reason()
+                    + (failed.code() == Code.DEADLINE_EXCEEDED ? "; give more time with --command-timeout" : "");
+        }
+        String message = cause.getMessage();
         return message == null ? cause.getClass().getSimpleName() : message;
     }
 
