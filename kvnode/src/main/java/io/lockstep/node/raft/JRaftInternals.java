@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.util.CRC64;
 import com.alipay.sofa.jraft.util.CrcUtil;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.SegmentList;
+import com.alipay.sofa.jraft.util.Utils;
 import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import java.lang.reflect.AccessibleObject;
@@ -38,6 +39,7 @@ final class JRaftInternals {
     private final Field logManager;
     private final Field electionTimer;
     private final Field voteTimer;
+    private final Field lastLeaderTimestamp;
     private final Field ballotBox;
     private final Field fsmCaller;
     private final Field logsInMemory;
@@ -47,6 +49,7 @@ final class JRaftInternals {
     private final Field taskExpectedTerm;
     private final Constructor<?> newTask;
     private final Method executeApplyingTasks;
+    private final Method handleElectionTimeout;
 
     /** @param node {@link NodeImpl}, except in tests */
     JRaftInternals(Class<?> node) {
@@ -55,6 +58,8 @@ final class JRaftInternals {
             logManager = field(node, "logManager", LogManager.class);
             electionTimer = field(node, "electionTimer", RepeatedTimer.class);
             voteTimer = field(node, "voteTimer", RepeatedTimer.class);
+            lastLeaderTimestamp = field(node, "lastLeaderTimestamp", long.class);
+            handleElectionTimeout = opened(node.getDeclaredMethod("handleElectionTimeout"));
             ballotBox = field(node, "ballotBox", BallotBox.class);
             fsmCaller = field(node, "fsmCaller", FSMCaller.class);
             logsInMemory = field(LogManagerImpl.class, "logsInMemory", SegmentList.class);
@@ -128,11 +133,33 @@ final class JRaftInternals {
             taskExpectedTerm.setLong(task, expectedTerm);
             executeApplyingTasks.invoke(jraft, List.of(task));
         } catch (ReflectiveOperationException e) {
-            if (e instanceof InvocationTargetException thrown) {
-                Throwables.throwIfUnchecked(thrown.getTargetException());
-            }
-            throw new IllegalStateException(e);
+            throw unchecked(e);
         }
+    }
+
+    /** Makes the leader's last message older than any timeout. The caller holds the {@link #writeLock}. */
+    void expireLeader(NodeImpl jraft) {
+        try {
+            lastLeaderTimestamp.setLong(jraft, Utils.monotonicMs() - Integer.MAX_VALUE);
+        } catch (IllegalAccessException e) {
+            throw unchecked(e);
+        }
+    }
+
+    /** Does what the election timer does: a follower whose leader has expired forgets it, and asks for pre-votes. */
+    void askForPreVotes(NodeImpl jraft) {
+        try {
+            handleElectionTimeout.invoke(jraft);
+        } catch (ReflectiveOperationException e) {
+            throw unchecked(e);
+        }
+    }
+
+    private static RuntimeException unchecked(ReflectiveOperationException e) {
+        if (e instanceof InvocationTargetException thrown) {
+            Throwables.throwIfUnchecked(thrown.getTargetException());
+        }
+        return new IllegalStateException(e);
     }
 
     private static Field field(Class<?> owner, String name, Class<?> type) throws NoSuchFieldException {

@@ -3,7 +3,7 @@ package io.lockstep.node.raft;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.core.NodeImpl;
+
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
@@ -26,7 +26,7 @@ final class RaftNode {
 
     private final RaftConfig config;
     private final StepTracker applying;
-    private final NodeImpl jraft;
+    private final SlowDiskElectionNode jraft;
     private final GuardedLogStorage log;
     private final GuardedStorageFactory storages;
     private final VoterConfiguration configuration;
@@ -39,7 +39,7 @@ final class RaftNode {
 
     RaftNode(
             GroupContext context,
-            NodeImpl jraft,
+            SlowDiskElectionNode jraft,
             GuardedLogStorage log,
             GuardedStorageFactory storages,
             RaftRequestDispatcher fromPeers) {
@@ -144,6 +144,7 @@ final class RaftNode {
             return;
         }
         stopped = true;
+jraft.failover().close();
         Thread stopper = DaemonThreads.newThread(
                 () -> {
                     jraft.shutdown();

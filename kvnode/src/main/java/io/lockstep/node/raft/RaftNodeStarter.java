@@ -61,6 +61,7 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
                 config.me(),
                 new FirstEntryAppendFilter(this::needsSnapshot, this::newestSnapshot),
                 notifier::onEntriesAppended);
+        jraft.setFailover(new Failover(context, transport, new Failover.Follower(jraft, requests, storages::term)));
         RaftNode node = new RaftNode(context, jraft, log, storages, requests);
         boolean started = false;
         try {
@@ -81,6 +82,7 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
         if (backlogBytes < config.limits().maxLogMemoryBytes()) {
             requests.refuseEntriesIf(FollowerBacklogLimit.of(jraft, backlogBytes)::isReached);
         }
+        jraft.failover().start();
         transport.serve(requests);
         return node;
     }

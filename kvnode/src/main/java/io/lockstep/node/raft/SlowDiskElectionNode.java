@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.Message;
 import io.lockstep.node.raft.log.VoteWriteListener;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *       return to the election timeout as soon as there is a leader.
  * </ul>
  *
- * <p>Timers only decide when an election starts, so they do not affect Raft's safety.
+ * <p>Timers only decide when an election starts, so they do not affect Raft's safety. Nor do pre-votes, which pass through {@link Failover}.
  */
 final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
     /** JRaft's timers can't pause, so they are set to a time that outlasts a slow write. */
@@ -40,9 +41,31 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
     /** The term of the newest write. Guarded by {@link #timers}. */
     private long term;
 
+    /** Set before {@link #init} starts JRaft's threads. */
+    private @Nullable Failover failover;
+
     SlowDiskElectionNode(RaftConfig config, PeerId self) {
         super(config.groupId(), self);
         this.electionTimeoutMillis = (int) config.electionTimeout().toMillis();
+    }
+
+    void setFailover(Failover failover) {
+        this.failover = failover;
+    }
+
+    Failover failover() {
+        return Objects.requireNonNull(failover);
+    }
+
+    @Override
+    public Message handlePreVoteRequest(RequestVoteRequest request) {
+        failover().expireLostLeader();
+        Message answer = super.handlePreVoteRequest(request);
+        return answer instanceof RequestVoteResponse response
+                        && response.getGranted()
+                        && !failover().grants(request)
+                ? response.toBuilder().setGranted(false).build()
+                : answer;
     }
 
     @Override
@@ -102,7 +125,7 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
     /** A slow disk can delay a pre-vote until the leader is back. JRaft would still count it, and depose that leader. */
     @Override
     public void handlePreVoteResponse(PeerId voter, long ofTerm, RequestVoteResponse response) {
-        if (!response.getGranted() || getLeaderId() == null) {
+        if (!response.getGranted() || (getLeaderId() == null && failover().countsGrantOf(voter))) {
             super.handlePreVoteResponse(voter, ofTerm, response);
         }
     }

@@ -12,6 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the calls of clients are decided by: who leads, as each member is told. */
 @Tag("cluster")
@@ -74,6 +76,22 @@ class LeadershipTest {
             long term = group.term();
             leader.stop();
             assertThat(group.leadership().term()).isEqualTo(term + 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void leader_thatCrashes_isReplacedInOneTermWithoutTheElectionTimeout(int size) throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, size)) {
+            cluster.electionTimeout = TestCluster.TIMEOUT.multipliedBy(2);
+            cluster.startAll().commit("a");
+            cluster.awaitSame();
+            Member leader = cluster.leader();
+            long term = leader.leaderTerm;
+
+            leader.group.abandon();
+
+            assertThat(cluster.leader().leaderTerm).isEqualTo(term + 1);
         }
     }
 

@@ -19,6 +19,13 @@ final class InboundMeter {
     /** Increased by the stream's event loop, reset by the timer. */
     private final AtomicLong bytes = new AtomicLong();
 
+    /** When data last arrived on an accepted stream. Written by its event loop, read by the thread that watches the leader. */
+    private volatile long arrivedNanos = System.nanoTime();
+
+    long silentNanos() {
+        return System.nanoTime() - arrivedNanos;
+    }
+
     /** Returns whether data has arrived since the last call. */
     boolean pollProgress() {
         return bytes.getAndSet(0) >= MIN_BYTES;
@@ -58,6 +65,7 @@ final class InboundMeter {
                 @Override
                 public void inboundWireSize(long count) {
                     meter.bytes.addAndGet(count);
+                    meter.arrivedNanos = System.nanoTime();
                 }
             };
         }

@@ -57,6 +57,7 @@ final class PeerLink implements OutboundStream.Owner {
     /** The peer's latest refusal, kept so that it is logged when it changes and not on every attempt. */
     private @Nullable String lastRefusal;
 
+    private long readySinceNanos;
     private boolean saidUnreachable;
     private boolean ready;
     private boolean closed;
@@ -126,6 +127,10 @@ final class PeerLink implements OutboundStream.Owner {
     /** Whether Raft can send to this peer now: the peer has accepted both the append lane and the control lane. */
     synchronized boolean isUsable() {
         return isOpen(Lane.APPEND) && isOpen(Lane.CONTROL);
+    }
+
+    synchronized long connectedNanos() {
+        return ready ? System.nanoTime() - readySinceNanos : 0;
     }
 
     /** Whether the peer has accepted every lane. */
@@ -328,6 +333,7 @@ final class PeerLink implements OutboundStream.Owner {
                 return;
             }
             ready = true;
+            readySinceNanos = System.nanoTime();
             progress.begin();
             saidUnreachable = false;
             lastRefusal = null;

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -42,6 +43,9 @@ final class PeerServer implements AutoCloseable {
         void request(InboundStream stream, Inbound frame);
 
         PeerMetrics metricsOf(PeerMember peer);
+
+        /** The last stream that this peer had opened has ended. */
+        void disconnected(PeerMember peer);
     }
 
     private final Handshake handshake;
@@ -129,6 +133,18 @@ final class PeerServer implements AutoCloseable {
                 stream.acknowledge();
             }
         });
+    }
+
+    /** Returns for how long no data has arrived on the streams that a peer has opened; empty if there are none. */
+    OptionalLong silentNanos(long memberId) {
+        return acceptedStreams.entrySet().stream()
+                .filter(stream -> stream.getKey().from().memberId() == memberId)
+                .mapToLong(stream -> stream.getValue().silentNanos())
+                .min();
+    }
+
+    boolean hasStreamOf(PeerMember peer) {
+        return silentNanos(peer.memberId()).isPresent();
     }
 
     /** Ends the streams of members that were removed. */
@@ -257,8 +273,8 @@ final class PeerServer implements AutoCloseable {
 
         private void forget() {
             InboundStream open = stream;
-            if (open != null) {
-                acceptedStreams.remove(open);
+            if (open != null && acceptedStreams.remove(open) != null && !hasStreamOf(open.from())) {
+                requests.disconnected(open.from());
             }
         }
     }

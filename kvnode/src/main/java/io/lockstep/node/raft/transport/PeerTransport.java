@@ -33,6 +33,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -105,6 +106,9 @@ public final class PeerTransport implements AutoCloseable {
     private volatile @Nullable RaftService raftRequests;
     /** Written once at the start, read by event loops. */
     private volatile @Nullable Runnable removedListener;
+
+    /** Written once by the thread that starts JRaft, read by event loops. */
+    private volatile Consumer<PeerMember> disconnectListener = peer -> {};
 
     /**
      * Opens the port and starts to connect to the peers.
@@ -237,6 +241,33 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
+    /** Sets the listener for the end of the last stream that a peer had opened. It runs on an event loop. */
+    public void onDisconnected(Consumer<PeerMember> listener) {
+        disconnectListener = listener;
+    }
+
+    /** Finds out whether all streams that a peer had opened have ended, and its port refuses connections. */
+    public CompletableFuture<Boolean> hasCrashed(PeerMember peer) {
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> config.port().linkFaults().isOpen(peer.memberId())
+                            && RefusalProbe.isRefused(
+                                    peer.address(),
+                                    config.timing().electionTimeout().dividedBy(3))
+                            && !server.hasStreamOf(peer),
+                    workers);
+        } catch (RejectedExecutionException busyOrClosing) {
+            return CompletableFuture.completedFuture(false);
+        }
+    }
+
+    /** Returns for how long a peer has sent no part of a request; {@link Long#MAX_VALUE} if it is disconnected or cut off. */
+    public long silentNanos(long memberId) {
+        return config.port().linkFaults().isOpen(memberId)
+                ? server.silentNanos(memberId).orElse(Long.MAX_VALUE)
+                : Long.MAX_VALUE;
+    }
+
     /** Sets the handler for requests to join the cluster. The handler must not block. */
     public void answerJoins(Function<JoinRequest, CompletableFuture<JoinReply>> handler) {
         joins.answeredBy(handler);
@@ -311,6 +342,12 @@ public final class PeerTransport implements AutoCloseable {
     public boolean isUsable(long memberId) {
         PeerLink link = linksByMember.get(memberId);
         return link != null && link.isUsable();
+    }
+
+    /** For how long a peer has been reachable without a break. */
+    public long connectedNanos(long memberId) {
+        PeerLink link = linksByMember.get(memberId);
+        return link == null ? 0 : link.connectedNanos();
     }
 
     /** The last entry that a peer is known to have; 0 without a link. */
@@ -424,6 +461,11 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     private final class Requests implements PeerServer.Requests {
+        @Override
+        public void disconnected(PeerMember peer) {
+            disconnectListener.accept(peer);
+        }
+
         @Override
         public PeerMetrics metricsOf(PeerMember peer) {
             return metrics.of(peer);

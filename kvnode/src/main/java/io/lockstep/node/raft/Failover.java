@@ -1,0 +1,192 @@
+package io.lockstep.node.raft;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.raft.FailoverRules.Contact;
+import io.lockstep.node.raft.FailoverRules.Moment;
+import io.lockstep.node.raft.transport.PeerIds;
+import io.lockstep.node.raft.transport.PeerTransport;
+import io.lockstep.node.raft.transport.RaftRequestDispatcher;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the pre-vote as soon as the leader has crashed, or has been silent for an election timeout. It is the shell around
+ * {@link FailoverRules} and {@link LeaderSilence}, and never touches a term, a real vote or the log.
+ *
+ * <p>Its own thread and those that handle pre-votes share the rules under this object's monitor. They never wait for JRaft's lock
+ * while they hold it.
+ */
+final class Failover implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
+
+    /** A stopping leader may close its port a moment after its streams. */
+    private static final int MAX_PROBES = 4;
+
+    private static final long PROBE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** @param term supplies the durable term */
+    record Follower(NodeImpl jraft, RaftRequestDispatcher fromPeers, LongSupplier term) {}
+
+    private final Follower follower;
+    private final NodeImpl jraft;
+    private final LeaderAndMembersView view;
+    private final PeerTransport transport;
+    private final FailoverRules rules;
+    private final LeaderSilence silence;
+    private final ScheduledThreadPoolExecutor thread;
+    private Future<?> nextTurn = CompletableFuture.completedFuture(null);
+
+    Failover(GroupContext context, PeerTransport transport, Follower follower) {
+        PeerMember self = context.config().me();
+        long timeoutNanos = context.config().electionTimeout().toNanos();
+        this.follower = follower;
+        this.jraft = follower.jraft();
+        this.view = context.view();
+        this.transport = transport;
+        this.rules = new FailoverRules(PeerIds.of(self.address()).toString(), timeoutNanos);
+        this.silence = new LeaderSilence(timeoutNanos, System.nanoTime());
+        this.thread = new ScheduledThreadPoolExecutor(
+                1,
+                task -> DaemonThreads.newThread(task, "raft-failover-" + self.idText()),
+                new ThreadPoolExecutor.DiscardPolicy());
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    void start() {
+        transport.onDisconnected(peer -> probe(peer, contact(), MAX_PROBES));
+        var unused = runAt(silence.dueNanos(), this::checkSilence);
+    }
+
+    private void probe(PeerMember peer, Contact last, int probesLeft) {
+        if (probesLeft == 0 || !last.equals(contact()) || peer.memberId() != leaderId(last)) {
+            return;
+        }
+        var unused = transport.hasCrashed(peer).thenAccept(hasCrashed -> {
+            var unusedToo = hasCrashed
+                    ? runAt(System.nanoTime(), () -> onLost(peer, last, "refuses connections"))
+                    : runAt(System.nanoTime() + PROBE_PAUSE_NANOS, () -> probe(peer, last, probesLeft - 1));
+        });
+    }
+
+    /** Any data counts, since heartbeats may be stuck behind it. A cluster that is short of CPU keeps JRaft's slower timer. */
+    private void checkSilence() {
+        Contact last = contact();
+        long leaderId = leaderId(last);
+        long silentNanos = Math.min(System.nanoTime() - last.heardNanos(), transport.silentNanos(leaderId));
+        boolean isSilent = silence.check(silentNanos, transport.cpu().extensionNanos(leaderId), System.nanoTime());
+        var unused = runAt(silence.dueNanos(), this::checkSilence);
+        if (isSilent && !transport.cpu().delaysCommits(leaderId)) {
+            view.members()
+                    .find(leaderId)
+                    .ifPresent(leader -> onLost(
+                            leader, last, "has been silent for " + TimeUnit.NANOSECONDS.toMillis(silentNanos) + " ms"));
+        }
+    }
+
+    private void onLost(PeerMember leader, Contact last, String evidence) {
+        List<String> survivors = jraft.getCurrentConf().getPeers().stream()
+                .filter(voter -> !voter.equals(PeerIds.of(leader.address())))
+                .map(PeerId::toString)
+                .toList();
+        synchronized (this) {
+            if (!last.equals(contact()) || !rules.onLeaderLost(survivors, new Moment(last, System.nanoTime()))) {
+                return;
+            }
+        }
+        askIfDue();
+        LOG.info("leader {} {}, so this member asks for an election", leader.idText(), evidence);
+    }
+
+    private void askIfDue() {
+        if (takeTurn() && expireLostLeader()) {
+            JRaftInternals.get().askForPreVotes(jraft);
+        }
+    }
+
+    private synchronized boolean takeTurn() {
+        boolean asks = rules.takeTurn(now());
+        scheduleTurn();
+        return asks;
+    }
+
+    private void scheduleTurn() {
+        nextTurn.cancel(false);
+        rules.nextTurnNanos(now()).ifPresent(nanos -> nextTurn = runAt(nanos, this::askIfDue));
+    }
+
+    /** If the leader is lost, makes JRaft ask for pre-votes and grant them. The leader's next message undoes that. */
+    boolean expireLostLeader() {
+        Lock lock = JRaftInternals.get().writeLock(jraft);
+        lock.lock();
+        try {
+            boolean expires = isLeaderLost() && jraft.getNodeState() == State.STATE_FOLLOWER;
+            if (expires) {
+                JRaftInternals.get().expireLeader(jraft);
+                // The timer is the fallback, but it does not run for a learner that was promoted in this term.
+                JRaftInternals.get().electionTimer(jraft).start();
+            }
+            return expires;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private synchronized boolean isLeaderLost() {
+        return rules.isLeaderLost(now());
+    }
+
+    /** Returns whether to grant a pre-vote that JRaft would grant. */
+    boolean grants(RequestVoteRequest request) {
+        LogId own = JRaftInternals.get().logManager(jraft).getLastLogId(false);
+        boolean hasEqualLog = own.equals(new LogId(request.getLastLogIndex(), request.getLastLogTerm()));
+        synchronized (this) {
+            boolean grants = !jraft.isLeader(false) && rules.grants(request.getServerId(), hasEqualLog, now());
+            scheduleTurn();
+            return grants;
+        }
+    }
+
+    synchronized boolean countsGrantOf(PeerId voter) {
+        return rules.countsGrantOf(voter.toString(), now());
+    }
+
+    /** Returns 0 if no other member has led in that term. */
+    private long leaderId(Contact contact) {
+        RaftLeadership heard = follower.fromPeers().heardLeader();
+        return heard.term() == contact.term() ? heard.leaderId() : 0;
+    }
+
+    private Contact contact() {
+        return new Contact(follower.term().getAsLong(), follower.fromPeers().heardNanos());
+    }
+
+    private Moment now() {
+        return new Moment(contact(), System.nanoTime());
+    }
+
+    private Future<?> runAt(long nanos, Runnable task) {
+        return thread.schedule(
+                DaemonThreads.loggingFailure(LOG, "a check of the leader failed", task),
+                nanos - System.nanoTime(),
+                TimeUnit.NANOSECONDS);
+    }
+
+    /** Does not interrupt the thread, which may be writing a vote. */
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}
