@@ -15,6 +15,7 @@ import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -364,6 +365,11 @@ public final class RaftGroup implements AutoCloseable {
         return transport.cpu().extensionNanos(view.leadership().leaderId());
     }
 
+    /** Orders other members, by id, from the worst successor of this leader to the best. */
+    public Comparator<Long> fitnessToLead() {
+        return watchdog.successors().byFitness();
+    }
+
     public LatencyMonitor latencies() {
         return watchdog.latencies();
     }
@@ -432,7 +438,7 @@ public final class RaftGroup implements AutoCloseable {
         watchdog.close();
         splitBrainGuard.close();
         if (handOver && running != null) {
-            running.handOver(view, transport);
+            running.handOver(view, transport, watchdog.successors());
         }
         bootstrapRunner.close();
         life.stopNode();

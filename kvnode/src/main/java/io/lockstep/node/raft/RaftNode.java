@@ -3,14 +3,13 @@ package io.lockstep.node.raft;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.conf.Configuration;
-
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.RaftRequestDispatcher;
-import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -99,15 +98,16 @@ final class RaftNode {
     }
 
     /**
-     * If this member leads, hands leadership to the most up-to-date voter that it reaches, and waits up to an election timeout until it
+     * If this member leads, hands leadership to the best voter, and waits up to an election timeout until it
      * knows its successor. JRaft ends this leadership as soon as the transfer begins, when the successor may still lack entries.
      */
-    void handOver(LeaderAndMembersView view, PeerTransport transport) {
+    void handOver(LeaderAndMembersView view, PeerTransport transport, Successors successors) {
         Set<PeerAddress> voters = jraft.isLeader(false) ? configuration.lookUpVoters() : Set.of();
-        PeerMember transferee = view.members().members().stream()
-                .filter(member -> voters.contains(member.address()) && transport.isUsable(member.memberId()))
-                .max(Comparator.comparingLong(member -> transport.matchedIndex(member.memberId())))
-                .orElse(null);
+        List<Long> voterIds = view.members().members().stream()
+                .filter(member -> voters.contains(member.address()))
+                .map(PeerMember::memberId)
+                .toList();
+        PeerMember transferee = successors.bestOf(voterIds).orElse(null);
         if (transferee == null || !handOverTo(transferee)) {
             return;
         }
@@ -144,7 +144,7 @@ final class RaftNode {
             return;
         }
         stopped = true;
-jraft.failover().close();
+        jraft.failover().close();
         Thread stopper = DaemonThreads.newThread(
                 () -> {
                     jraft.shutdown();

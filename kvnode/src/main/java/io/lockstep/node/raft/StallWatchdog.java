@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
 final class StallWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(StallWatchdog.class);
 
+    /** More entries than are in flight under load. */
+    private static final long MAX_UNAPPLIED_TO_LEAD = 256;
+
     private final GroupContext context;
     private final PeerTransport transport;
     private final Consumer<List<Long>> handOver;
@@ -83,7 +86,10 @@ final class StallWatchdog {
         }
         latencies
                 .tick(() -> new LatencyMonitor.LocalState(
-                        node.log(), context.view().leadership(), otherVoters(), isHealthy))
+                        node.log(),
+                        context.view().leadership(),
+                        otherVoters(),
+                        isHealthy && node.durableIndex() - context.state().appliedIndex() <= MAX_UNAPPLIED_TO_LEAD))
                 .ifPresent(faster -> handOver.accept(List.of(faster)));
         Verdict next = StallRules.judge(verdict, levels, new Voters(voters.size(), healthy.size()));
         yieldLeadership(node, next, healthy);

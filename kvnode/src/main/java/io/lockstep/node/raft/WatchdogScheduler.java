@@ -5,7 +5,6 @@ import io.lockstep.node.raft.ReplicationWatchdog.PeerProgress;
 import io.lockstep.node.raft.ReplicationWatchdog.Verdict;
 import io.lockstep.node.raft.latency.LatencyMonitor;
 import io.lockstep.node.raft.transport.PeerTransport;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -60,6 +59,10 @@ final class WatchdogScheduler implements AutoCloseable {
         return latencies;
     }
 
+    Successors successors() {
+        return new Successors(context, transport, latencies);
+    }
+
     void start() {
         Runnable check = DaemonThreads.loggingFailure(LOG, "a check of replication failed", this::checkReplication);
         var unused = timer.scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
@@ -78,9 +81,8 @@ final class WatchdogScheduler implements AutoCloseable {
     /** Transfers leadership directly, because the threads of {@link RaftMembershipAdmin} may be waiting for the disk. */
     private void handOverToOneOf(List<Long> candidates) {
         RaftNode node = context.lifecycle().running();
-        candidates.stream()
-                .max(Comparator.comparingLong(transport::matchedIndex))
-                .flatMap(context.view().members()::find)
+        successors()
+                .bestOf(candidates)
                 .filter(transferee -> node != null && node.handOverTo(transferee))
                 .ifPresent(transferee -> LOG.info("leadership goes to member {}", transferee.idText()));
     }

@@ -25,6 +25,7 @@ import io.lockstep.proto.log.MemberRecord;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -129,6 +130,11 @@ final class MembershipAdapter implements MembershipChangeSupport, MembershipReco
     @Override
     public CompletableFuture<?> change(MemberChange change, PeerAddress member) {
         return group.membership().change(change, member);
+    }
+
+    @Override
+    public Comparator<Long> fitnessToLead() {
+        return group.fitnessToLead();
     }
 
     @Override

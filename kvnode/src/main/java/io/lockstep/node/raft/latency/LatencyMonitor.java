@@ -33,7 +33,7 @@ public final class LatencyMonitor {
 
     /** What the watchdog knows of this member. */
     public record LocalState(
-            GuardedLogStorage log, RaftLeadership leadership, List<Long> otherVoters, boolean isHealthy) {}
+            GuardedLogStorage log, RaftLeadership leadership, List<Long> otherVoters, boolean canLead) {}
 
     private record Answer(long memberId, LatencyReport report, long roundTripMicros) {}
 
@@ -68,6 +68,9 @@ public final class LatencyMonitor {
     /** Written by the watchdog, read by the node's clock. */
     private volatile int reachableVoters;
 
+    /** The reports of the last round. Written by the watchdog, read by the threads that hand over leadership. */
+    private volatile Map<Long, LatencyReport> newestReports = Map.of();
+
     private List<CompletableFuture<Optional<Answer>>> answers = List.of();
     private LatencyReport ownReport = LatencyReport.getDefaultInstance();
     private long roundNanos = System.nanoTime();
@@ -97,6 +100,11 @@ public final class LatencyMonitor {
     /** How many other voters answered in the last round. Any thread. */
     public int reachableVoters() {
         return reachableVoters;
+    }
+
+    /** Whether a voter reported in the last round that it is healthy and up to date. Any thread. */
+    public boolean canLead(long memberId) {
+        return LatencySamples.reportOf(memberId, newestReports).getCanLead();
     }
 
     /** Notifies a member that an operator wants it to lead, so that it keeps that term even if it is slow. Any thread. */
@@ -148,6 +156,7 @@ public final class LatencyMonitor {
             cpuWaits.put(answer.memberId(), answer.report().getCpuWaitPercent());
         });
         reachableVoters = roundTrips.size();
+        newestReports = Map.copyOf(reports);
         cpu.onReports(cpuWaits);
         return new LatencyRound(
                 nowNanos, reports, roundTrips, local.log().history().bytes() - roundLogBytes);
@@ -166,7 +175,7 @@ public final class LatencyMonitor {
                 samples.ownFigures()
                         .setName(config.name())
                         .setCpuWaitPercent(cpu.percent())
-                        .setCanLead(local.isHealthy())
+                        .setCanLead(local.canLead())
                         .setHasHandedOver(rule.hasHandedOver(nowNanos))
                         .build());
         published = own;

@@ -5,6 +5,7 @@ import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.RaftMembers;
 import io.lockstep.proto.log.AdvanceMember;
 import io.lockstep.proto.log.MemberRecord;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -31,8 +32,9 @@ final class MembershipPlanner {
      *
      * @param reaches whether Raft can reach a member
      * @param caughtUp whether a member has all but the last few entries
+     * @param fitness orders members by how well they could lead now
      */
-    record PeerStatus(long self, LongPredicate reaches, LongPredicate caughtUp) {}
+    record PeerStatus(long self, LongPredicate reaches, LongPredicate caughtUp, Comparator<Long> fitness) {}
 
     private static final MembershipStep NOTHING = new MembershipStep.Nothing();
 
@@ -128,7 +130,7 @@ final class MembershipPlanner {
                 .filter(member -> raft.voters().contains(addressOf.apply(member)))
                 .map(MemberRecord::getMemberId)
                 .filter(id -> peers.reaches().test(id) && peers.caughtUp().test(id))
-                .findFirst();
+                .max(peers.fitness());
     }
 
     private Optional<MembershipStep> addition() {

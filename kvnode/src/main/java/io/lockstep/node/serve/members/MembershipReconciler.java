@@ -6,6 +6,7 @@ import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.RaftMembers;
 import io.lockstep.proto.log.AdvanceMember;
 import io.lockstep.proto.log.MemberRecord;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,8 @@ public final class MembershipReconciler implements AutoCloseable {
 
         CompletableFuture<?> change(MemberChange change, PeerAddress member);
 
+        Comparator<Long> fitnessToLead();
+
         CompletableFuture<?> handOver(long toMemberId);
 
         CompletableFuture<?> report(AdvanceMember step);
@@ -109,8 +112,8 @@ public final class MembershipReconciler implements AutoCloseable {
         if (raft.isEmpty()) {
             return;
         }
-        MembershipPlanner.PeerStatus peers =
-                new MembershipPlanner.PeerStatus(cluster.self(), cluster::reaches, cluster::caughtUp);
+        MembershipPlanner.PeerStatus peers = new MembershipPlanner.PeerStatus(
+                cluster.self(), cluster::reaches, cluster::caughtUp, cluster.fitnessToLead());
         MembershipStep step = MembershipPlanner.next(list, raft.get(), cluster::addressOf, peers);
         if (step instanceof MembershipStep.Nothing) {
             offerAgain(list, raft.get());

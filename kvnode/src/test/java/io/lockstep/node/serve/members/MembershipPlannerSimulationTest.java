@@ -9,6 +9,7 @@ import io.lockstep.node.raft.RaftMembers;
 import io.lockstep.proto.log.AdvanceMember;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.log.MemberRecord.Stage;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -202,7 +203,8 @@ class MembershipPlannerSimulationTest {
                 List.copyOf(list.values()),
                 new RaftMembers(voters, learners),
                 MembershipPlannerSimulationTest::address,
-                new MembershipPlanner.PeerStatus(leader, running::contains, caughtUp::contains));
+                new MembershipPlanner.PeerStatus(
+                        leader, running::contains, caughtUp::contains, Comparator.reverseOrder()));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.RaftMembers;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.log.MemberRecord.Stage;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -25,7 +26,8 @@ class MembershipPlannerTest {
     private static MembershipStep next(List<MemberRecord> list, Set<Long> alive) {
         RaftMembers raft = new RaftMembers(
                 list.stream().map(MembershipPlannerTest::address).collect(Collectors.toSet()), Set.of());
-        MembershipPlanner.PeerStatus peers = new MembershipPlanner.PeerStatus(1, alive::contains, alive::contains);
+        MembershipPlanner.PeerStatus peers =
+                new MembershipPlanner.PeerStatus(1, alive::contains, alive::contains, Comparator.reverseOrder());
         return MembershipPlanner.next(list, raft, MembershipPlannerTest::address, peers);
     }
 
