@@ -89,6 +89,7 @@ class LeadershipTest {
             Member leader = cluster.leader();
             long term = leader.leaderTerm;
 
+            leader.group.transport.close(); // JRaft would otherwise hand over as it stops
             leader.group.abandon();
 
             assertThat(cluster.leader().leaderTerm).isEqualTo(term + 1);
