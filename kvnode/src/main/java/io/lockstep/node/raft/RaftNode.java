@@ -12,6 +12,7 @@ import io.lockstep.node.raft.transport.RaftRequestDispatcher;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,7 +109,9 @@ final class RaftNode {
                 .map(PeerMember::memberId)
                 .toList();
         PeerMember transferee = successors.bestOf(voterIds).orElse(null);
-        if (transferee == null || !handOverTo(transferee)) {
+        BooleanSupplier canElect =
+                () -> 2 * (1 + voterIds.stream().filter(transport::isUsable).count()) > voters.size();
+        if (transferee == null || !canElect.getAsBoolean() || !handOverTo(transferee)) {
             return;
         }
         long deadlineNanos = System.nanoTime()
@@ -117,6 +120,7 @@ final class RaftNode {
         try {
             while ((view.leads() || !view.leadership().isKnown())
                     && transport.isUsable(transferee.memberId())
+                    && canElect.getAsBoolean()
                     && System.nanoTime() - deadlineNanos < 0) {
                 Thread.sleep(5);
             }
