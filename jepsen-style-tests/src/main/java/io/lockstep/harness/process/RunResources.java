@@ -54,19 +54,28 @@ public final class RunResources {
 
     /** Cleans up after dead runs, then claims a free number. */
     public static RunResources claim() throws IOException {
+        return claim(Path.of("/run/netns"));
+    }
+
+    /** A run with another temporary folder shows only in its namespaces, which this run would otherwise remove. */
+    static RunResources claim(Path namespaces) throws IOException {
         Files.createDirectories(ROOT);
         sweep(Set.of());
-        SplittableRandom random = new SplittableRandom();
+        int first = new SplittableRandom().nextInt(MAX_RUNS);
         for (int attempt = 0; attempt < MAX_RUNS; attempt++) {
-            int number = random.nextInt(MAX_RUNS);
+            int number = (first + attempt) % MAX_RUNS;
             Path path = ROOT.resolve(String.valueOf(number));
+            RunResources run = new RunResources(number, path);
+            if (Files.exists(namespaces.resolve(run.namespace("sw")))) {
+                continue;
+            }
             try {
                 Files.createDirectory(path);
             } catch (FileAlreadyExistsException taken) {
                 continue;
             }
             Files.writeString(path.resolve("owner"), self());
-            return new RunResources(number, path);
+            return run;
         }
         throw new IOException("all run numbers under " + ROOT + " are in use: remove the folders of finished runs");
     }

@@ -38,6 +38,18 @@ final class RunResourcesTest {
     }
 
     @Test
+    void claim_nextToRunsWithAnotherTemporaryFolder_avoidsTheirNumbers() throws IOException {
+        for (int number = 0; number < 500; number++) {
+            Files.createFile(temp.resolve("lj-" + number + "-sw"));
+        }
+
+        RunResources run = RunResources.claim(temp);
+        run.remove();
+
+        assertThat(temp.resolve(run.namespace("sw"))).doesNotExist();
+    }
+
+    @Test
     void claim_severalAtOnceAfterARunDied_allSucceedAndKeepTheirFolders() throws Exception {
         Path left = RunResources.claim().path();
         for (int file = 0; file < 2_000; file++) {
