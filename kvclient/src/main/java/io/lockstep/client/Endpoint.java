@@ -5,6 +5,7 @@ import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +110,14 @@ public record Endpoint(String host, int port, boolean tls) {
                 .filter(each -> !each.isBlank())
                 .map(each -> parse(each.strip()))
                 .toList();
+    }
+
+    /** Returns the network endpoints of a valid comma-separated list that say neither http nor https. */
+    static Stream<Endpoint> withoutScheme(String text) {
+        return Arrays.stream(text.split(","))
+                .filter(each -> !each.isBlank() && !each.contains("://"))
+                .map(Endpoint::parse)
+                .filter(each -> !each.isUnixSocket());
     }
 
     private static Endpoint unixSocket(String text) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
+import io.lockstep.client.internal.call.ApiMisuseWarning;
 import io.lockstep.client.internal.call.CallbackExecutors;
 import io.lockstep.client.internal.call.DurationClamp;
 import io.lockstep.client.internal.call.EndpointBalancer;
@@ -34,6 +35,7 @@ public final class KvClientBuilder {
     private static final Duration MIN_KEEP_ALIVE = Duration.ofSeconds(5);
 
     private List<Endpoint> endpoints = List.of();
+    private List<Endpoint> withoutScheme = List.of();
     private Duration timeout = DEFAULT_TIMEOUT;
     private Duration keepAlive = DEFAULT_KEEP_ALIVE;
     private Duration leaseTtl = DEFAULT_LEASE_TTL;
@@ -72,13 +74,18 @@ public final class KvClientBuilder {
                         ? Stream.of(parsed)
                         : Endpoint.parseAll(each.toString()).stream())
                 .toList();
-        return endpoints(all);
+        endpoints(all);
+        withoutScheme = endpoints.stream()
+                .flatMap(each -> each instanceof String text ? Endpoint.withoutScheme(text) : Stream.empty())
+                .toList();
+        return this;
     }
 
     /** Like {@link #endpoints(String...)}, for endpoints that are parsed already. */
     public KvClientBuilder endpoints(List<Endpoint> endpoints) {
         requireNonNull(endpoints, "endpoints");
         this.endpoints = List.copyOf(new LinkedHashSet<>(endpoints));
+        withoutScheme = List.of();
         return this;
     }
 
@@ -170,7 +177,7 @@ public final class KvClientBuilder {
 
     /**
      * Sets the certificates for {@code https} endpoints. The default is the JVM's trust store, without a client
-     * certificate.
+     * certificate. Other endpoints are not encrypted, so the client logs a warning if one was written without a scheme.
      */
     public KvClientBuilder tls(ClientTls tls) {
         this.tls = tls;
@@ -215,6 +222,10 @@ public final class KvClientBuilder {
                     channels.isEmpty()
                             ? "a client needs at least one endpoint, such as localhost:2379"
                             : "both endpoints and channels are set: give only one of them");
+        }
+        if (tls != null && !withoutScheme.isEmpty()) {
+            ApiMisuseWarning.TLS_UNUSED.report(() -> "TLS is set, but the connections to " + withoutScheme
+                    + " are not encrypted: write https://" + withoutScheme.get(0));
         }
         CallbackExecutors callbacks = new CallbackExecutors(callbackExecutor);
         EventLoop eventLoop = EventLoop.start(ioThreads, nativeTransport);

@@ -59,6 +59,20 @@ final class MisuseTest extends WithCompetingClients {
     }
 
     @Test
+    void tls_forAnEndpointWithoutAScheme_isReported() {
+        KvClientBuilder builder = KvClient.builder().endpoints("a:1");
+        builder.build().close();
+        builder.tls(ClientTls.systemTrust());
+        builder.endpoints(List.of(Endpoint.parse("a:1"))).build().close();
+        builder.endpoints("https://a:1, http://b:2", "unix:socket").build().close();
+        assertThat(logged).isEmpty();
+
+        builder.endpoints("https://a:1, b:2,").build().close();
+
+        assertThat(messages()).singleElement().asString().endsWith("[b:2] are not encrypted: write https://b:2");
+    }
+
+    @Test
     void bytes_readAsText_areReported() {
         keys.put("text", "\uFFFD");
         keys.put("bytes", NOT_TEXT, PutOptions.DEFAULT);

@@ -1,10 +1,12 @@
 package io.lockstep.spring;
 
 import io.lockstep.client.ClientTls;
+import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.KvClientBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -14,7 +16,7 @@ final class ClientBuilderFactory {
     private ClientBuilderFactory() {}
 
     static KvClientBuilder builder(LockstepProperties settings) {
-        KvClientBuilder builder = KvClient.builder().endpoints(settings.endpoints());
+        KvClientBuilder builder = KvClient.builder().endpoints(asText(settings.endpoints()));
         apply("timeout", settings.timeout(), () -> builder.timeout(settings.timeout()));
         apply("keep-alive", settings.keepAlive(), () -> builder.keepAlive(settings.keepAlive()));
         apply("lease-ttl", settings.leaseTtl(), () -> builder.leaseTtl(settings.leaseTtl()));
@@ -24,6 +26,13 @@ final class ClientBuilderFactory {
         }
         tls(settings.tls()).ifPresent(builder::tls);
         return builder;
+    }
+
+    /** Leaves out {@code http://}, so that the client warns if there are TLS files for a plain endpoint. */
+    private static List<String> asText(List<Endpoint> endpoints) {
+        return endpoints.stream()
+                .map(each -> (each.tls() && !each.isUnixSocket() ? "https://" : "") + each)
+                .toList();
     }
 
     private static Optional<ClientTls> tls(LockstepProperties.Tls files) {

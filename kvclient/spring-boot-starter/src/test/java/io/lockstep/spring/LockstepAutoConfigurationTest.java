@@ -6,6 +6,7 @@ import io.lockstep.client.CallLimits;
 import io.lockstep.client.CallListener;
 import io.lockstep.client.CallReport;
 import io.lockstep.client.ClientException;
+import io.lockstep.client.ClientTls;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SyncKvClient;
@@ -18,8 +19,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,6 +58,24 @@ final class LockstepAutoConfigurationTest {
         KvClientCustomizer limits() {
             return builder -> builder.limits(CallLimits.DEFAULT.refuseWhenFull());
         }
+    }
+
+    @Test
+    void tls_withAPlainEndpoint_isReported() {
+        Logger logger = Logger.getLogger("io.lockstep.client");
+        List<String> logged = new CopyOnWriteArrayList<>();
+        logger.setLevel(Level.ALL);
+        logger.setFilter(line -> logged.add(line.getMessage()));
+        try {
+            application
+                    .withPropertyValues("lockstep.endpoints=https://localhost:1,[::1]:2")
+                    .withBean(KvClientCustomizer.class, () -> builder -> builder.tls(ClientTls.systemTrust()))
+                    .run(context -> assertThat(context).hasNotFailed());
+        } finally {
+            logger.setLevel(null);
+            logger.setFilter(null);
+        }
+        assertThat(logged).singleElement().asString().endsWith("write https://[::1]:2");
     }
 
     @Test

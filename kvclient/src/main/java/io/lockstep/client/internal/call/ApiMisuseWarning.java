@@ -13,6 +13,7 @@ public enum ApiMisuseWarning {
     NOT_TEXT,
     KEY_OUTSIDE_REPLICA,
     STEPS_DROPPED,
+    TLS_UNUSED,
     HOLDER_ENDED;
 
     private static final System.Logger LOG = System.getLogger("io.lockstep.client");
