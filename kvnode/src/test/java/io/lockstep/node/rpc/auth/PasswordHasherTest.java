@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.TestAdmission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PasswordHasherTest {
@@ -50,6 +52,26 @@ class PasswordHasherTest {
     void userUnknown_isComparedAndRefused() {
         try (PasswordHasher passwords = new PasswordHasher(4, TestAdmission.control())) {
             assertThat(passwords.matches("ann", "p", null, later()).join()).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void logIns_thatWaitLong_areACrowdOnlyWithTheRightPassword() {
+        int costOfALongWait = 14;
+        AdmissionControl admission = TestAdmission.control();
+        try (PasswordHasher passwords = new PasswordHasher(costOfALongWait, admission)) {
+            ByteString hash =
+                    ByteString.copyFromUtf8(passwords.hash("right", later()).join());
+            for (String password : List.of("wrong", "right")) {
+                long startNanos = System.nanoTime();
+                List<CompletableFuture<Boolean>> logIns = Stream.generate(
+                                () -> passwords.matches("ann", password, hash, later()))
+                        .limit(100)
+                        .toList();
+                logIns.forEach(CompletableFuture::join);
+                assertThat(admission.connectingClients().isCrowd(startNanos)).isEqualTo(password.equals("right"));
+            }
         }
     }
 
