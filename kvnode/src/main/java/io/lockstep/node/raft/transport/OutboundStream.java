@@ -45,6 +45,9 @@ final class OutboundStream {
     /** A smaller request fits into one packet on any link. */
     private static final int LARGE_BYTES = 1 << 10;
 
+    /** A request of this size has several HTTP/2 frames, so the peer can acknowledge a part of it. */
+    private static final int TRANSFER_BYTES = 16 << 10;
+
     /** Receives the events of a stream, on an event loop or on the timer thread. */
     interface Owner {
         /** Returns why a stream that the peer has accepted must not be used; null if it may be. */
@@ -107,6 +110,9 @@ final class OutboundStream {
 
     /** Whether the peer has acknowledged data, or answered a large request. Written by the event loop, read by the timer. */
     private volatile boolean hasDeliveredLarge;
+
+    /** When the peer last acknowledged data. Written by the event loop, read by the watchdog and JRaft's timers. */
+    private volatile long acknowledgedNanos = answeredNanos;
 
     /** Until this time the handshake shows that small packets pass. */
     private final long freshUntilNanos;
@@ -223,6 +229,14 @@ final class OutboundStream {
         return !pending.isEmpty();
     }
 
+    /** For how long the peer has acknowledged data since a large request in flight was sent; 0 without one. */
+    long transferNanos() {
+        return pending.values().stream()
+                .filter(sent -> sent.bytes >= TRANSFER_BYTES)
+                .mapToLong(sent -> acknowledgedNanos - sent.atNanos)
+                .reduce(0, Math::max);
+    }
+
     /** Returns whether the peer has given a sign of life since the last call. */
     boolean pollHeard() {
         return heard.getAndSet(false);
@@ -301,6 +315,8 @@ final class OutboundStream {
                 answeredNanos = System.nanoTime();
                 if (frame.type() == MessageType.APPEND_ENTRIES_REPLY) {
                     answeredAppendId = frame.id();
+                } else if (frame.id() == FrameCodec.NO_RESPONSE) {
+                    acknowledgedNanos = answeredNanos;
                 }
                 owner.metrics().received(frame.message().getSerializedSize());
                 Sent answered = pending.remove(frame.id());

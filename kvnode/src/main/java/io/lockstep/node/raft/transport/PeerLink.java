@@ -143,6 +143,12 @@ final class PeerLink implements OutboundStream.Owner {
                 .allMatch(connection -> connection.lanes().stream().allMatch(this::isOpen));
     }
 
+    synchronized long transferNanos() {
+        return streams.values().stream()
+                .mapToLong(OutboundStream::transferNanos)
+                .reduce(0, Math::max);
+    }
+
     synchronized @Nullable OutboundStream stream(Lane lane) {
         return streams.get(lane);
     }

@@ -143,6 +143,12 @@ final class PeerServer implements AutoCloseable {
                 .min();
     }
 
+    /** Whether a part of an incomplete request has arrived within this time. */
+    boolean isReceiving(long withinNanos) {
+        return acceptedStreams.values().stream()
+                .anyMatch(meter -> meter.isMidFrame() && meter.silentNanos() < withinNanos);
+    }
+
     boolean hasStreamOf(PeerMember peer) {
         return silentNanos(peer.memberId()).isPresent();
     }

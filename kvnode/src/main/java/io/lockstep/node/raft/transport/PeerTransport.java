@@ -252,6 +252,18 @@ public final class PeerTransport implements AutoCloseable {
                 : Long.MAX_VALUE;
     }
 
+    /** Returns for how long a large request of this member has been arriving at a peer; 0 if there is none. */
+    public long transferNanos() {
+        return linksByMember.values().stream()
+                .mapToLong(PeerLink::transferNanos)
+                .reduce(0, Math::max);
+    }
+
+    /** Whether a peer's large request is arriving. */
+    boolean isReceiving() {
+        return server.isReceiving(config.deadPeerTimeout().toNanos());
+    }
+
     /** Sets the handler for requests to join the cluster. The handler must not block. */
     public void answerJoins(Function<JoinRequest, CompletableFuture<JoinReply>> handler) {
         joins.answeredBy(handler);

@@ -112,6 +112,35 @@ class SlowLinkTest {
     }
 
     @Test
+    void largeEntry_whileItArrives_extendsTheTimeoutsAtBothEnds() throws Exception {
+        stopEntries();
+        CompletableFuture<Object> large = send(entries(16 << 20));
+
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            relay.pass(32 << 10);
+            assertThat(new RaftNodeOptions(near).getLeaderLeaseTimeoutMs()).isEqualTo(3_900);
+            assertThat(new RaftNodeOptions(far).getElectionTimeoutMs()).isEqualTo(4_000);
+        });
+
+        relay.pass(32 << 20);
+        assertThat(large.join()).isEqualTo(ANSWER);
+        assertThat(near.transferNanos()).isZero();
+        await().atMost(TIMEOUT).until(() -> send(entries(1)).join().equals(ANSWER) && !far.isReceiving());
+    }
+
+    @Test
+    void largeEntry_thatStopsArriving_noLongerExtendsTheTimeouts() throws Exception {
+        stopEntries();
+        CompletableFuture<Object> large = send(entries(2 << 20));
+        relay.pass(64 << 10);
+        await().atMost(TIMEOUT).until(far::isReceiving);
+
+        await().atMost(Duration.ofSeconds(15)).until(() -> large.isDone() && !far.isReceiving());
+
+        assertThat(near.transferNanos()).isZero();
+    }
+
+    @Test
     void entries_whoseAnswerIsLost_timeOut_althoughLaterOnesAreAnswered() throws Exception {
         holdsAnswers = true;
         CompletableFuture<Object> lost = send(entries(1));
