@@ -86,7 +86,8 @@ final class StallWatchdog {
                         node.log(),
                         context.view().leadership(),
                         otherVoters(),
-                        isHealthy && node.durableIndex() - context.state().appliedIndex() <= MAX_UNAPPLIED_TO_LEAD))
+                        isHealthy && node.durableIndex() - context.state().appliedIndex() <= MAX_UNAPPLIED_TO_LEAD,
+                        transport.transferNanos()))
                 .ifPresent(faster -> handOver.accept(List.of(faster)));
         Verdict next = StallRules.judge(verdict, levels, new Voters(voters.size(), healthy.size()));
         yieldLeadership(node, next, healthy);

@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
  * time in which the log has received as many bytes.
  *
  * <p>A very thin link keeps the log from ever being that busy, and a whole probe would delay its heartbeats for seconds. So a
- * light load gets small probes, whose times are scaled up.
+ * light load gets small probes, whose times are scaled up. So does a link that a large entry is still crossing.
  */
 final class BandwidthProbes {
     static final int BYTES = 64 << 10;
@@ -46,13 +46,14 @@ final class BandwidthProbes {
     private long logBytesPerRound;
 
     private long lastNanos;
+    private boolean isTransferring;
 
     /** Returns the padding of the round that ends next; 0 unless it is a probe. */
     int dueBytes() {
         if (roundsSinceProbe < EVERY_ROUNDS || logBytesPerRound < SMALL_BYTES) {
             return 0;
         }
-        return logBytesPerRound < BYTES ? SMALL_BYTES : BYTES;
+        return logBytesPerRound < BYTES || isTransferring ? SMALL_BYTES : BYTES;
     }
 
     /** @param links the figures of the rounds without padding */
@@ -70,6 +71,7 @@ final class BandwidthProbes {
         micros.keySet().retainAll(++roundsSinceProbe > MAX_AGE_ROUNDS ? Set.of() : links.keySet());
         logBytesPerRound += (round.logBytes() - logBytesPerRound) / 4;
         lastNanos = round.nowNanos();
+        isTransferring = round.transferNanos() > 0;
     }
 
     private long scaled(long probeMicros) {

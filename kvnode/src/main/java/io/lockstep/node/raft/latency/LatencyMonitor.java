@@ -33,7 +33,11 @@ public final class LatencyMonitor {
 
     /** What the watchdog knows of this member. */
     public record LocalState(
-            GuardedLogStorage log, RaftLeadership leadership, List<Long> otherVoters, boolean canLead) {}
+            GuardedLogStorage log,
+            RaftLeadership leadership,
+            List<Long> otherVoters,
+            boolean canLead,
+            long transferNanos) {}
 
     private record Answer(long memberId, LatencyReport report, long roundTripMicros) {}
 
@@ -159,7 +163,7 @@ public final class LatencyMonitor {
         newestReports = Map.copyOf(reports);
         cpu.onReports(cpuWaits);
         return new LatencyRound(
-                nowNanos, reports, roundTrips, local.log().history().bytes() - roundLogBytes);
+                nowNanos, reports, roundTrips, local.log().history().bytes() - roundLogBytes, local.transferNanos());
     }
 
     /** Samples the entry that was the newest one round ago, so that the others have had time to sync it. */

@@ -9,5 +9,11 @@ import java.util.Map;
  * @param reports by member id, including this member's own. A member of an older release has an empty report
  * @param roundTripMicros by member id, for those that answered
  * @param logBytes how much this member has written to its log during the round
+ * @param transferNanos for how long a large request of this member has been arriving at a peer
  */
-record LatencyRound(long nowNanos, Map<Long, LatencyReport> reports, Map<Long, Long> roundTripMicros, long logBytes) {}
+record LatencyRound(
+        long nowNanos,
+        Map<Long, LatencyReport> reports,
+        Map<Long, Long> roundTripMicros,
+        long logBytes,
+        long transferNanos) {}

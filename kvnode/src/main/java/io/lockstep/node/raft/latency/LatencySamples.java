@@ -32,6 +32,9 @@ final class LatencySamples {
     /** From this many bytes in a round, the leader's own entries may be what delays a thin link. */
     private static final long BUSY_BYTES = 512 << 10;
 
+    /** The log counts a large entry in one round, but the entry may fill a thin link for many. */
+    private static final long BUSY_TRANSFER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final long self;
     private final LogLag lag;
     private final BandwidthProbes probes = new BandwidthProbes();
@@ -65,7 +68,8 @@ final class LatencySamples {
             addRoundTrips(round);
         }
         probes.add(round, ownLinks());
-        boolean isQuiet = round.logBytes() < BUSY_BYTES && !probes.fillsALink();
+        boolean isQuiet =
+                round.logBytes() < BUSY_BYTES && round.transferNanos() < BUSY_TRANSFER_NANOS && !probes.fillsALink();
         quietRounds = isQuiet ? Math.min(LinkSamples.MAX_SAMPLES, quietRounds + 1) : 0;
         unloadedLinks.keySet().retainAll(links.keySet());
         ownLinks().forEach((id, link) -> unloadedLinks.merge(id, link, this::unloaded));

@@ -24,6 +24,7 @@ final class SimulatedLatencies {
     ToLongBiFunction<Integer, Integer> durableIndex = (member, atSecond) -> 100 + atSecond;
     IntUnaryOperator cpuWaitPercent = member -> 0;
     long logBytes = 1_000;
+    long leadersTransferNanos;
     boolean transfersFail;
     final Set<Integer> down = new HashSet<>();
     final Set<Integer> ofOldRelease = new HashSet<>();
@@ -57,6 +58,10 @@ final class SimulatedLatencies {
         term++;
     }
 
+    int leadersPaddingBytes() {
+        return samples.get(leader).paddingBytes();
+    }
+
     List<String> slowMembers() {
         return SlowPart.lines(samples.get(0).slowParts());
     }
@@ -72,7 +77,9 @@ final class SimulatedLatencies {
     private void endRound(int member, Map<Long, LatencyReport> reports) {
         Map<Long, Long> roundTrips = up().filter(to -> to != member)
                 .collect(Collectors.toMap(Long::valueOf, to -> 1_000 * answerMillis(member, to)));
-        samples.get(member).add(new LatencyRound(nanos(), reports, roundTrips, logBytes));
+        samples.get(member)
+                .add(new LatencyRound(
+                        nanos(), reports, roundTrips, logBytes, member == leader ? leadersTransferNanos : 0));
         rules.get(member)
                 .judge(new RaftLeadership(leader, term, member == leader), rules.size(), nanos())
                 .ifPresent(handover -> {

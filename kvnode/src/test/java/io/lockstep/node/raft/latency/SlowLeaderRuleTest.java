@@ -84,6 +84,20 @@ class SlowLeaderRuleTest {
     }
 
     @Test
+    void leader_whoseOneLargeEntryFillsItsLinks_probesLightlyAndStays() {
+        cluster.logBytes = 1 << 20;
+        cluster.leadersTransferNanos = 2_000_000_000;
+        cluster.farMember(0, 100);
+        assertThat(cluster.run(1).leadersPaddingBytes()).isLessThan(BandwidthProbes.BYTES);
+
+        cluster.logBytes = 0;
+        assertThat(cluster.run(40).handoverSeconds).isEmpty();
+
+        cluster.leadersTransferNanos = 0;
+        assertThat(cluster.run(15).handoverSeconds).hasSize(1);
+    }
+
+    @Test
     void leader_behindAThinLink_isNamedAndHandsOver() {
         cluster.logBytes = 200_000;
         cluster.paddingMillis = (from, to) -> from == 0 || to == 0 ? 262 : 3;
