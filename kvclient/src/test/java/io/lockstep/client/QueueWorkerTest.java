@@ -4,6 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.MethodDescriptor;
+import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.TxnRequest;
 import io.lockstep.node.embedded.ClientLink;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.junit.Lockstep;
@@ -128,6 +136,58 @@ final class QueueWorkerTest {
         worker.stop();
         assertThat(handled).containsExactly("a1", "a2", "a3", "a1");
         assertThat(queue.deadLetters().length()).isZero();
+    }
+
+    @Test
+    void item_whoseMoveToTheDeadLettersMeetsAnOutage_isReleasedWithoutADelay() {
+        keys.queue("outage").add("a");
+        ClientLink link = cluster.link("outage");
+        List<Object> sent = new CopyOnWriteArrayList<>();
+        try (KvClient cutOff = KvClient.builder()
+                .endpoints(link.endpoints().get(0))
+                .timeout(Duration.ofSeconds(1))
+                .leaseTtl(Duration.ofSeconds(5))
+                .interceptors(new RequestRecorder(sent))
+                .build()) {
+            var unused = cutOff.keys()
+                    .queue("outage")
+                    .worker(AT_ONCE.attempts(1), item -> {
+                        link.cut();
+                        sent.clear();
+                        note(item);
+                        throw new IOException("no mail server");
+                    })
+                    .start();
+
+            await().atMost(LONG).until(() -> !handled.isEmpty() && sent.stream().anyMatch(QueueWorkerTest::isRelease));
+
+            assertThat(sent).noneMatch(request -> request instanceof LeaseGrantRequest timer && timer.getTTL() > 5);
+        } finally {
+            cluster.heal();
+        }
+    }
+
+    private static boolean isRelease(Object request) {
+        return request instanceof TxnRequest txn
+                && txn.getSuccessCount() == 1
+                && txn.getSuccess(0)
+                        .getRequestDeleteRange()
+                        .getKey()
+                        .toStringUtf8()
+                        .contains("/taken/");
+    }
+
+    private record RequestRecorder(List<Object> sent) implements ClientInterceptor {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                public void sendMessage(Q request) {
+                    sent.add(request);
+                    super.sendMessage(request);
+                }
+            };
+        }
     }
 
     @Test

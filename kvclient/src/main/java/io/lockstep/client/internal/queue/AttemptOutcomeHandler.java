@@ -61,7 +61,7 @@ record AttemptOutcomeHandler(ClaimedItem item, WorkerSettings settings, RateLimi
 
     /**
      * Moves the item to the dead letters, if need be with a shorter error. If that fails too, the item stays in its
-     * queue.
+     * queue. While the lease lives, only a lasting refusal ends a move, so the next one waits. After an outage it need not.
      */
     private CompletableFuture<?> moveToDeadLetters(int attempts, String error, @Nullable Throwable thrown) {
         String shortened = start(error, MAX_ERROR_CHARS);
@@ -76,7 +76,7 @@ record AttemptOutcomeHandler(ClaimedItem item, WorkerSettings settings, RateLimi
                                 item.value(),
                                 new WorkQueue.Failure(attempts, start(error, QueueKeyLayout.SHORT_ERROR_CHARS))))
                 .exceptionallyCompose(failure -> item.itemClaim()
-                        .postpone(DELAY_IF_NOT_MOVED)
+                        .postpone(item.itemClaim().lease().isAlive() ? DELAY_IF_NOT_MOVED : Duration.ZERO)
                         .thenCompose(postponed -> CompletableFuture.failedFuture(failure)));
     }
 
