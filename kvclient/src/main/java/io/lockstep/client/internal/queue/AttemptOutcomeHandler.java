@@ -61,7 +61,7 @@ record AttemptOutcomeHandler(ClaimedItem item, WorkerSettings settings, RateLimi
 
     /**
      * Moves the item to the dead letters, if need be with a shorter error. If that fails too, the item stays in its
-     * queue. While the lease lives, only a lasting refusal ends a move, so the next one waits. After an outage it need not.
+     * queue. It is delayed only if the cluster has refused the move: an outage is retried until the lease is lost.
      */
     private CompletableFuture<?> moveToDeadLetters(int attempts, String error, @Nullable Throwable thrown) {
         String shortened = start(error, MAX_ERROR_CHARS);
