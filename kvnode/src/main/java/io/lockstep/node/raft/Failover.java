@@ -86,7 +86,8 @@ final class Failover implements AutoCloseable {
         Contact last = contact();
         long leaderId = leaderId(last);
         long silentNanos = Math.min(System.nanoTime() - last.heardNanos(), transport.silentNanos(leaderId));
-        boolean isSilent = silence.check(silentNanos, transport.cpu().extensionNanos(leaderId), System.nanoTime());
+        long extensionNanos = Math.max(transport.cpu().extensionNanos(leaderId), transport.followerExtensionNanos());
+        boolean isSilent = silence.check(silentNanos, extensionNanos, System.nanoTime());
         var unused = runAt(silence.dueNanos(), this::checkSilence);
         if (isSilent && !transport.cpu().delaysCommits(leaderId)) {
             view.members()

@@ -18,7 +18,7 @@ final class LeaderSilence {
     /**
      * Returns whether the silence has lasted for the timeout.
      *
-     * @param extensionNanos how much longer it may last, because this member or the leader has lacked CPU time
+     * @param extensionNanos how much longer it may last, because this member or the leader has lacked CPU time, or their link is congested
      */
     boolean check(long silentNanos, long extensionNanos, long nowNanos) {
         if (nowNanos - dueNanos > timeoutNanos / 4) {

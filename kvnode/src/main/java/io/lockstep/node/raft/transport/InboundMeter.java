@@ -19,18 +19,11 @@ final class InboundMeter {
     /** Increased by the stream's event loop, reset by the timer. */
     private final AtomicLong bytes = new AtomicLong();
 
-    /** When data last arrived on an accepted stream. Written by its event loop, read by the thread that watches the leader. */
+    /** When data last arrived on an accepted stream. Written by its event loop, read by timers. */
     private volatile long arrivedNanos = System.nanoTime();
 
-    /** Whether a frame has arrived only in part. Written by the stream's event loop, read by JRaft's timers. */
-    private volatile boolean isMidFrame;
-
-    boolean isMidFrame() {
-        return isMidFrame;
-    }
-
-    long silentNanos() {
-        return System.nanoTime() - arrivedNanos;
+    long arrivedNanos() {
+        return arrivedNanos;
     }
 
     /** Returns whether data has arrived since the last call. */
@@ -73,16 +66,6 @@ final class InboundMeter {
                 public void inboundWireSize(long count) {
                     meter.bytes.addAndGet(count);
                     meter.arrivedNanos = System.nanoTime();
-                }
-
-                @Override
-                public void inboundMessage(int number) {
-                    meter.isMidFrame = true;
-                }
-
-                @Override
-                public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
-                    meter.isMidFrame = false;
                 }
             };
         }

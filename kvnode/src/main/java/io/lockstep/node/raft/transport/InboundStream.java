@@ -9,6 +9,7 @@ import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import io.lockstep.proto.peer.CallReply;
+import io.lockstep.proto.peer.Lane;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class InboundStream implements Connection {
     private final ServerCall<Inbound, byte[]> call;
     private final PeerMember from;
+    private final Lane lane;
     private final LinkFaultInjector linkFaults;
     private final PeerMetrics metrics;
     private final DelayLine line;
@@ -32,11 +34,13 @@ final class InboundStream implements Connection {
     InboundStream(
             ServerCall<Inbound, byte[]> call,
             PeerMember from,
+            Lane lane,
             LinkFaultInjector linkFaults,
             PeerMetrics metrics,
             ScheduledExecutorService timer) {
         this.call = call;
         this.from = from;
+        this.lane = lane;
         this.linkFaults = linkFaults;
         this.metrics = metrics;
         this.line = new DelayLine(this, () -> linkFaults.delayNanos(from.memberId()), timer, call::sendMessage);
@@ -48,6 +52,10 @@ final class InboundStream implements Connection {
 
     PeerMember from() {
         return from;
+    }
+
+    Lane lane() {
+        return lane;
     }
 
     /** Whether a test has partitioned this member from the peer. */

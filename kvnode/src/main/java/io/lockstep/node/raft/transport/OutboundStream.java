@@ -66,6 +66,8 @@ final class OutboundStream {
 
         ReplicationProgress progress();
 
+        CongestionMonitor congestion();
+
         ScheduledExecutorService timer();
     }
 
@@ -111,7 +113,7 @@ final class OutboundStream {
     /** Whether the peer has acknowledged data, or answered a large request. Written by the event loop, read by the timer. */
     private volatile boolean hasDeliveredLarge;
 
-    /** When the peer last acknowledged data. Written by the event loop, read by the watchdog and JRaft's timers. */
+    /** When the peer last acknowledged data. Written by the event loop, read by the watchdog. */
     private volatile long acknowledgedNanos = answeredNanos;
 
     /** Until this time the handshake shows that small packets pass. */
@@ -316,7 +318,7 @@ final class OutboundStream {
                 if (frame.type() == MessageType.APPEND_ENTRIES_REPLY) {
                     answeredAppendId = frame.id();
                 } else if (frame.id() == FrameCodec.NO_RESPONSE) {
-                    acknowledgedNanos = answeredNanos;
+                    acknowledged();
                 }
                 owner.metrics().received(frame.message().getSerializedSize());
                 Sent answered = pending.remove(frame.id());
@@ -326,6 +328,15 @@ final class OutboundStream {
                 if (answered != null) {
                     answered.request.complete(frame.message(), null);
                 }
+            }
+        }
+
+        private void acknowledged() {
+            acknowledgedNanos = answeredNanos;
+            if (lane == Lane.APPEND) {
+                owner.congestion().asLeader().onData(answeredNanos);
+            } else if (transferNanos() > 0) {
+                owner.congestion().asFollower().onData(answeredNanos);
             }
         }
 

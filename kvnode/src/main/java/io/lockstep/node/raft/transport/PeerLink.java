@@ -49,6 +49,7 @@ final class PeerLink implements OutboundStream.Owner {
     private final Consumer<PeerMember> onReady;
     private final Runnable onRemoved;
     private final ReplicationProgress progress = new ReplicationProgress();
+    private final CongestionMonitor congestion;
     /** Guarded by this, like the fields below: the timer, event loops and callers' threads use them. */
     private final Map<Lane, OutboundStream> streams = new EnumMap<>(Lane.class);
 
@@ -88,6 +89,7 @@ final class PeerLink implements OutboundStream.Owner {
         this.entries = new PeerConnection(forConsensus, config.deadPeerTimeout(), Lane.APPEND);
         this.connections =
                 List.of(control, entries, new PeerConnection(forClients, config.deadPeerTimeout(), Lane.CLIENTS));
+        this.congestion = new CongestionMonitor(peer, config.timing());
         this.onReady = onReady;
         this.onRemoved = onRemoved;
     }
@@ -112,6 +114,11 @@ final class PeerLink implements OutboundStream.Owner {
     @Override
     public ReplicationProgress progress() {
         return progress;
+    }
+
+    @Override
+    public CongestionMonitor congestion() {
+        return congestion;
     }
 
     @Override
@@ -161,11 +168,13 @@ final class PeerLink implements OutboundStream.Owner {
         stream.send(request, answer);
     }
 
-    /** Expires overdue requests, drops dead connections and opens missing streams. Called by the timer thread.
+    /**
+     * Expires overdue requests, drops dead connections and opens missing streams. Called by the timer thread.
      *
-     * @param extensionNanos how much longer each timeout is, because this member or the peer is short of CPU
+     * @param cpuExtensionNanos how much longer each timeout is, because this member or the peer is short of CPU
      */
-    void tick(long nowNanos, long extensionNanos) {
+    void tick(long nowNanos, long cpuExtensionNanos) {
+        long extensionNanos = Math.max(cpuExtensionNanos, congestion.tick(nowNanos));
         advanceClocks(nowNanos, extensionNanos);
         followGate();
         if (isAwaited(Lane.APPEND)) {
@@ -173,6 +182,7 @@ final class PeerLink implements OutboundStream.Owner {
         }
         dropDead();
         if (entries.roundTrips().pollJump(nowNanos)) {
+            congestion.asLeader().onDelay(nowNanos);
             replaceEntriesConnection();
         }
         for (PeerConnection connection : connections) {
@@ -187,8 +197,17 @@ final class PeerLink implements OutboundStream.Owner {
                 drop(List.of(connection), "no handshake" + (mayBeMtu ? "; if this repeats, check the link's MTU" : ""));
             }
         }
-        openMissing(nowNanos, extensionNanos);
+        openMissing(nowNanos, cpuExtensionNanos);
         takeWrongChannels().forEach(ManagedChannel::shutdownNow);
+    }
+
+    /** Records data from the peer: its entries, or its calls, which may delay its response to a heartbeat. */
+    void dataArrived(Lane lane, long atNanos) {
+        if (lane == Lane.APPEND) {
+            congestion.asFollower().onData(atNanos);
+        } else if (isAwaited(Lane.CONTROL)) {
+            congestion.asLeader().onData(atNanos);
+        }
     }
 
     void replaceEntriesConnection() {
@@ -231,7 +250,7 @@ final class PeerLink implements OutboundStream.Owner {
     }
 
     private synchronized void noteLostPackets(PeerConnection dead) {
-        hasLostLargePackets |= dead.diedOfLargePackets(streamsOf(dead));
+        hasLostLargePackets |= !congestion.isCongested() && dead.diedOfLargePackets(streamsOf(dead));
     }
 
     /** Returns whether a new connection has fallen silent at its first large request, since the last call. */

@@ -44,6 +44,9 @@ final class PeerServer implements AutoCloseable {
 
         PeerMetrics metricsOf(PeerMember peer);
 
+        /** Requests, or a part of one, have arrived at that time. Called by the timer thread. */
+        void dataArrived(InboundStream stream, long atNanos);
+
         /** The last stream that this peer had opened has ended. */
         void disconnected(PeerMember peer);
     }
@@ -126,11 +129,11 @@ final class PeerServer implements AutoCloseable {
         return stream;
     }
 
-    /** Acknowledges the data that has arrived since the last call. Called by the timer thread. */
-    void acknowledgeData() {
+    /** Reports the data that has arrived since the last call. Called by the timer thread. */
+    void reportData() {
         acceptedStreams.forEach((stream, meter) -> {
-            if (meter.pollProgress()) {
-                stream.acknowledge();
+            if (meter.pollProgress() && !stream.isCut()) {
+                requests.dataArrived(stream, meter.arrivedNanos());
             }
         });
     }
@@ -139,14 +142,8 @@ final class PeerServer implements AutoCloseable {
     OptionalLong silentNanos(long memberId) {
         return acceptedStreams.entrySet().stream()
                 .filter(stream -> stream.getKey().from().memberId() == memberId)
-                .mapToLong(stream -> stream.getValue().silentNanos())
+                .mapToLong(stream -> System.nanoTime() - stream.getValue().arrivedNanos())
                 .min();
-    }
-
-    /** Whether a part of an incomplete request has arrived within this time. */
-    boolean isReceiving(long withinNanos) {
-        return acceptedStreams.values().stream()
-                .anyMatch(meter -> meter.isMidFrame() && meter.silentNanos() < withinNanos);
     }
 
     boolean hasStreamOf(PeerMember peer) {
@@ -243,7 +240,8 @@ final class PeerServer implements AutoCloseable {
                     return;
                 }
                 call.sendMessage(FrameCodec.encode(0, handshake.accept(hello)));
-                InboundStream accepted = new InboundStream(call, from, linkFaults, requests.metricsOf(from), timer);
+                InboundStream accepted =
+                        new InboundStream(call, from, hello.getLane(), linkFaults, requests.metricsOf(from), timer);
                 stream = accepted;
                 acceptedStreams.put(accepted, meter);
                 dropIfRemoved(accepted); // the timer missed this stream if its member was just removed

@@ -1,6 +1,7 @@
 package io.lockstep.node.raft.transport;
 
 import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.Message;
 import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.loops.DaemonThreads;
@@ -37,6 +38,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -254,14 +256,21 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Returns for how long a large request of this member has been arriving at a peer; 0 if there is none. */
     public long transferNanos() {
-        return linksByMember.values().stream()
-                .mapToLong(PeerLink::transferNanos)
-                .reduce(0, Math::max);
+        return longest(PeerLink::transferNanos);
     }
 
-    /** Whether a peer's large request is arriving. */
-    boolean isReceiving() {
-        return server.isReceiving(config.deadPeerTimeout().toNanos());
+    /** How much longer this member waits for heartbeats, because the link to its leader is congested. */
+    public long followerExtensionNanos() {
+        return longest(link -> link.congestion().followerExtensionNanos());
+    }
+
+    /** How much longer this member waits for a majority, because the link to a follower is congested. */
+    long leaderExtensionNanos() {
+        return longest(link -> link.congestion().leaderExtensionNanos());
+    }
+
+    private long longest(ToLongFunction<PeerLink> nanos) {
+        return linksByMember.values().stream().mapToLong(nanos).reduce(0, Math::max);
     }
 
     /** Sets the handler for requests to join the cluster. The handler must not block. */
@@ -387,7 +396,7 @@ public final class PeerTransport implements AutoCloseable {
     private void tick() {
         try {
             lookAfterLinks();
-            server.acknowledgeData();
+            server.reportData();
         } finally {
             boolean isCalm = linksByMember.values().stream().allMatch(PeerLink::isComplete);
             long pauseMillis = isCalm ? CALM_TICK_MILLIS : cpu.stretched(TICK_MILLIS);
@@ -454,6 +463,18 @@ public final class PeerTransport implements AutoCloseable {
         }
 
         @Override
+        public void dataArrived(InboundStream stream, long atNanos) {
+            if (stallFilter.acknowledges(stream.lane())) {
+                stream.acknowledge();
+                linkOf(stream).ifPresent(link -> link.dataArrived(stream.lane(), atNanos));
+            }
+        }
+
+        private Optional<PeerLink> linkOf(InboundStream stream) {
+            return Optional.ofNullable(linksByMember.get(stream.from().memberId()));
+        }
+
+        @Override
         public void request(InboundStream stream, Inbound frame) {
             if (frame.message() instanceof Call call) {
                 calls.serve(stream, frame.id(), call);
@@ -461,6 +482,8 @@ public final class PeerTransport implements AutoCloseable {
             }
             if (frame.type() == MessageType.GET_FILE) {
                 progress(stream.from().memberId()).ifPresent(ReplicationProgress::chunkRequested);
+            } else if (frame.message() instanceof AppendEntriesRequest append && append.getEntriesCount() == 0) {
+                linkOf(stream).ifPresent(link -> link.congestion().asFollower().onHeartbeat(System.nanoTime()));
             }
             RaftService requests = raftRequests;
             if (requests == null) {

@@ -6,14 +6,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * JRaft's node options plus the transport, because JRaft's global RPC client factory is given only the options.
  *
- * <p>JRaft reads two timeouts from here whenever it judges a silence, and they grow while CPU time is short. They also grow while
- * a large request crosses a link: it may fill the link's buffer, which then drops heartbeats. That only delays elections. No read
- * relies on them.
+ * <p>JRaft reads two timeouts from here whenever it judges a silence, and they grow while CPU time is short or a link is {@link
+ * CongestionRule congested}. That only delays elections. No read relies on them.
  */
 public final class RaftNodeOptions extends NodeOptions {
-    /** Enough to replace the connection of heartbeats. It equals the longest extension for a lack of CPU time. */
-    private static final long TRANSFER_EXTENSION_NANOS = TimeUnit.SECONDS.toNanos(3);
-
     private final PeerTransport transport;
 
     public RaftNodeOptions(PeerTransport transport) {
@@ -31,17 +27,19 @@ public final class RaftNodeOptions extends NodeOptions {
             return super.getElectionTimeoutMs();
         }
         return super.getElectionTimeoutMs()
-                + extensionMillis(transport.isReceiving(), transport.cpu().extensionNanos());
+                + extensionMillis(
+                        transport.followerExtensionNanos(), transport.cpu().extensionNanos());
     }
 
     /** How long a leader stays without the responses of a majority. */
     @Override
     public int getLeaderLeaseTimeoutMs() {
         return super.getLeaderLeaseTimeoutMs()
-                + extensionMillis(transport.transferNanos() > 0, transport.cpu().longestExtensionNanos());
+                + extensionMillis(
+                        transport.leaderExtensionNanos(), transport.cpu().longestExtensionNanos());
     }
 
-    private static int extensionMillis(boolean isTransferring, long forCpuNanos) {
-        return (int) TimeUnit.NANOSECONDS.toMillis(isTransferring ? TRANSFER_EXTENSION_NANOS : forCpuNanos);
+    private static int extensionMillis(long forCongestionNanos, long forCpuNanos) {
+        return (int) TimeUnit.NANOSECONDS.toMillis(Math.max(forCongestionNanos, forCpuNanos));
     }
 }

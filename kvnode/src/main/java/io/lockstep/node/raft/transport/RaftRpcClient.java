@@ -74,7 +74,8 @@ final class RaftRpcClient implements RpcClient {
         if (!usable && createIfAbsent) {
             link.connectSoon();
         }
-        return usable;
+        // A congested link may take seconds to replace one connection, and the other must carry on meanwhile.
+        return usable || link.congestion().isCongested();
     }
 
     @Override
@@ -126,6 +127,7 @@ final class RaftRpcClient implements RpcClient {
                     link,
                     Objects.requireNonNull(transport).workers());
             done = heartbeat ? timed(done, link.metrics()) : done;
+            done = append.getEntriesCount() == 0 ? reportedTo(link.congestion().asLeader(), done) : done;
             lane = heartbeat ? Lane.CONTROL : Lane.APPEND;
             // JRaft resends all requests in flight if the others overtake the first. That is likely while it allows
             // only a few.
@@ -166,6 +168,15 @@ final class RaftRpcClient implements RpcClient {
             } else {
                 callback.complete(answer, error);
             }
+        };
+    }
+
+    private static PendingRequest.Callback reportedTo(CongestionRule rule, PendingRequest.Callback callback) {
+        return (answer, error) -> {
+            if (answer != null) {
+                rule.onHeartbeat(System.nanoTime());
+            }
+            callback.complete(answer, error);
         };
     }
 

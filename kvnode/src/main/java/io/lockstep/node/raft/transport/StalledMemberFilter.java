@@ -2,6 +2,7 @@ package io.lockstep.node.raft.transport;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.Message;
+import io.lockstep.proto.peer.Lane;
 
 /** Decides which of JRaft's messages are dropped or refused while this member is stalled, so that it does not lead. */
 public final class StalledMemberFilter {
@@ -23,6 +24,11 @@ public final class StalledMemberFilter {
         return request instanceof RpcRequests.AppendEntriesRequest
                 ? fromLeading
                 : fromElections && request instanceof RpcRequests.RequestVoteRequest;
+    }
+
+    /** Followers would take acknowledged calls without heartbeats for congestion, and delay their election. */
+    boolean acknowledges(Lane lane) {
+        return lane == Lane.APPEND || !fromLeading;
     }
 
     boolean refuses(Message request) {

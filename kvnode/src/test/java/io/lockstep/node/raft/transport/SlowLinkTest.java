@@ -3,6 +3,8 @@ package io.lockstep.node.raft.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -27,6 +29,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +53,7 @@ class SlowLinkTest {
     private volatile boolean holdsAnswers;
     private volatile Message answer = ANSWER;
     private final EventLoops clientLoops = EventLoops.forClients();
+    private List<PeerMember> members;
     private MeteredLink relay;
     private PeerTransport near;
     private PeerTransport far;
@@ -60,25 +64,13 @@ class SlowLinkTest {
     void connect() throws Exception {
         relay = new MeteredLink();
         int port = TestPortAllocator.take();
-        List<PeerMember> members = List.of(
+        members = List.of(
                 new PeerMember(1, new PeerAddress("127.0.0.1", port, 0)),
                 new PeerMember(2, new PeerAddress("127.0.0.1", relay.port(), 0)));
         far = start(members.get(1), relay.farPort(), members);
         near = start(members.get(0), port, members);
         far.calls().handle("k", (from, payload) -> CompletableFuture.completedFuture(ByteString.EMPTY));
-        far.serve(new RaftService() {
-            @Override
-            void serve(InboundStream stream, Inbound frame) {
-                if (holdsAnswers) {
-                    heldAnswers.add(() -> stream.answer(frame.id(), answer));
-                } else {
-                    stream.answer(frame.id(), answer);
-                }
-            }
-
-            @Override
-            public void close() {}
-        });
+        far.serve(new Responder());
         client.bind(near);
         link = near.linkTo(members.get(1).address().hostPort());
         await().atMost(TIMEOUT).until(() -> link.isComplete() && far.isUsable(1));
@@ -112,32 +104,51 @@ class SlowLinkTest {
     }
 
     @Test
-    void largeEntry_whileItArrives_extendsTheTimeoutsAtBothEnds() throws Exception {
-        stopEntries();
-        CompletableFuture<Object> large = send(entries(16 << 20));
+    void entries_thatArriveWithoutHeartbeats_extendTheTimeoutsAtBothEnds_untilTheyStop() throws Exception {
+        send(heartbeat().build()).join();
 
-        await().atMost(TIMEOUT).untilAsserted(() -> {
-            relay.pass(32 << 10);
-            assertThat(new RaftNodeOptions(near).getLeaderLeaseTimeoutMs()).isEqualTo(3_900);
-            assertThat(new RaftNodeOptions(far).getElectionTimeoutMs()).isEqualTo(4_000);
+        await().atMost(TIMEOUT).until(() -> {
+            send(entries(4_000)).join();
+            return near.leaderExtensionNanos() > 0 && far.followerExtensionNanos() > 0;
         });
 
-        relay.pass(32 << 20);
-        assertThat(large.join()).isEqualTo(ANSWER);
-        assertThat(near.transferNanos()).isZero();
-        await().atMost(TIMEOUT).until(() -> send(entries(1)).join().equals(ANSWER) && !far.isReceiving());
+        assertThat(new RaftNodeOptions(near).getLeaderLeaseTimeoutMs()).isEqualTo(15_900);
+        assertThat(new RaftNodeOptions(far).getElectionTimeoutMs()).isEqualTo(16_000);
+        await().atMost(TIMEOUT).until(() -> near.leaderExtensionNanos() + far.followerExtensionNanos() == 0);
     }
 
     @Test
-    void largeEntry_thatStopsArriving_noLongerExtendsTheTimeouts() throws Exception {
-        stopEntries();
-        CompletableFuture<Object> large = send(entries(2 << 20));
-        relay.pass(64 << 10);
-        await().atMost(TIMEOUT).until(far::isReceiving);
+    void entries_onACongestedLink_continueWhileTheConnectionOfHeartbeatsIsReplaced() throws Exception {
+        send(heartbeat().build()).join();
+        forward(10_000).join();
+        relay.stopBusiest();
+        OutboundStream control = link.stream(Lane.CONTROL);
+        var unused = send(heartbeat().build());
 
-        await().atMost(Duration.ofSeconds(15)).until(() -> large.isDone() && !far.isReceiving());
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> {
+            assertThat(client.checkConnection(PeerIds.of(link.peer().address()).getEndpoint()))
+                    .isTrue();
+            assertThat(send(entries(4_000)).join()).isEqualTo(ANSWER);
+            return control.isEnded() && link.isComplete();
+        });
+    }
 
-        assertThat(near.transferNanos()).isZero();
+    @Test
+    void forwardedWrite_thatDelaysHeartbeats_extendsTheTimeoutsAtBothEnds_unlessTheLeaderIsStalled() throws Exception {
+        near.serve(new Responder());
+        forward(10_000).join();
+        relay.stopBusiest();
+        var unused = forward(16 << 20);
+        sendHeartbeatFromFar().join();
+        holdsAnswers = true;
+        var unanswered = sendHeartbeatFromFar();
+
+        trickleUntil(() -> far.leaderExtensionNanos() > 0 && near.followerExtensionNanos() > 0);
+        assertThat(near.transferNanos()).isPositive();
+        far.stallFilter().set(true, true);
+
+        trickleUntil(() -> far.leaderExtensionNanos() + near.followerExtensionNanos() == 0);
+        assertThat(unanswered).isNotDone();
     }
 
     @Test
@@ -274,6 +285,24 @@ class SlowLinkTest {
         assertThat(install).succeedsWithin(TIMEOUT).isInstanceOf(InvokeTimeoutException.class);
     }
 
+    private CompletableFuture<ByteString> forward(int bytes) {
+        return near.calls().call(2, "k", ByteString.copyFrom(new byte[bytes]), TIMEOUT);
+    }
+
+    /** Gives up before a congestion would end by itself. */
+    private void trickleUntil(BooleanSupplier condition) {
+        await().atMost(Duration.ofSeconds(12)).until(() -> {
+            relay.pass(32 << 10);
+            return condition.getAsBoolean();
+        });
+    }
+
+    private CompletableFuture<Object> sendHeartbeatFromFar() throws RemotingException {
+        RaftRpcClient leader = new RaftRpcClient();
+        leader.bind(far);
+        return send(leader, members.get(0), heartbeat().build(), TIMEOUT.toMillis());
+    }
+
     private void stopEntries() throws RemotingException {
         send(entries(10_000)).join();
         relay.stopBusiest();
@@ -281,18 +310,26 @@ class SlowLinkTest {
 
     /** Sends a request as JRaft does, and returns the response or the error. */
     private CompletableFuture<Object> send(Message request) throws RemotingException {
+        return send(client, link.peer(), request, SILENCE_MILLIS);
+    }
+
+    private static CompletableFuture<Object> send(
+            RaftRpcClient from, PeerMember to, Message request, long timeoutMillis) throws RemotingException {
         CompletableFuture<Object> outcome = new CompletableFuture<>();
-        client.invokeAsync(
-                PeerIds.of(link.peer().address()).getEndpoint(),
+        from.invokeAsync(
+                PeerIds.of(to.address()).getEndpoint(),
                 request,
                 null,
                 (response, error) -> outcome.complete(error == null ? response : error),
-                SILENCE_MILLIS);
+                timeoutMillis);
         return outcome;
     }
 
     private static Message entries(int bytes) {
-        return heartbeat().setData(ByteString.copyFrom(new byte[bytes])).build();
+        return heartbeat()
+                .addEntries(EntryMeta.newBuilder().setTerm(1).setType(EntryType.ENTRY_TYPE_DATA))
+                .setData(ByteString.copyFrom(new byte[bytes]))
+                .build();
     }
 
     private static RpcRequests.AppendEntriesRequest.Builder heartbeat() {
@@ -317,5 +354,19 @@ class SlowLinkTest {
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(SILENCE_MILLIS / 2)),
                 RaftLimits.DEFAULTS);
         return PeerTransport.start(config, guest -> true, clientLoops);
+    }
+
+    private final class Responder extends RaftService {
+        @Override
+        void serve(InboundStream stream, Inbound frame) {
+            if (holdsAnswers) {
+                heldAnswers.add(() -> stream.answer(frame.id(), answer));
+            } else {
+                stream.answer(frame.id(), answer);
+            }
+        }
+
+        @Override
+        public void close() {}
     }
 }
