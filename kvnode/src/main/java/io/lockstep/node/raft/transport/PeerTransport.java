@@ -1,21 +1,17 @@
 package io.lockstep.node.raft.transport;
 
 import com.alipay.sofa.jraft.error.RemotingException;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.Message;
 import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.PeerMember;
-import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.latency.CpuPressure;
-import io.lockstep.node.raft.transport.FrameCodec.Inbound;
-import io.lockstep.proto.peer.Call;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import io.lockstep.proto.peer.Lane;
@@ -91,6 +87,7 @@ public final class PeerTransport implements AutoCloseable {
     private final PeerServer server;
     private final CallRouter calls;
     private final CallRouter clientCalls;
+    private final InboundRouter inbound;
     /** The member list that the current links were built from. Timer thread only. */
     private @Nullable GroupMembers linked;
 
@@ -100,13 +97,8 @@ public final class PeerTransport implements AutoCloseable {
      * by each round of linearizable reads.
      */
     private final AtomicLong sentCommitIndex = new AtomicLong();
-    /** Written once by the thread that starts JRaft, read by event loops. */
-    private volatile @Nullable RaftService raftRequests;
     /** Written once at the start, read by event loops. */
     private volatile @Nullable Runnable removedListener;
-
-    /** Written once by the thread that starts JRaft, read by event loops. */
-    private volatile Consumer<PeerMember> disconnectListener = peer -> {};
 
     /**
      * Opens the port and starts to connect to the peers.
@@ -165,12 +157,12 @@ public final class PeerTransport implements AutoCloseable {
         workers.allowCoreThreadTimeOut(true);
         this.calls = new CallRouter(this);
         this.clientCalls = calls.on(Lane.CLIENTS);
+        this.inbound = new InboundRouter(calls, linksByMember::get, stallFilter, metrics);
         this.loops = new EventLoops(EVENT_LOOPS, name);
         this.allowlist = new PeerAllowlist(config.me(), config.cluster().members());
         this.handshake = new Handshake(config, allowlist, checks.guests(), checks.verifier());
         try {
-            this.server =
-                    new PeerServer(config, handshake, allowlist, joins, dialer.tls(), loops, timer, new Requests());
+            this.server = new PeerServer(config, handshake, allowlist, joins, dialer.tls(), loops, timer, inbound);
         } catch (IOException | RuntimeException e) {
             stopThreads();
             throw e;
@@ -229,7 +221,7 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Sets the listener for the end of the last stream that a peer had opened. It runs on an event loop. */
     public void onDisconnected(Consumer<PeerMember> listener) {
-        disconnectListener = listener;
+        inbound.onDisconnected(listener);
     }
 
     /** Finds out whether all streams that a peer had opened have ended, and its port refuses connections. */
@@ -336,12 +328,12 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Whether JRaft's node runs behind this port. */
     boolean isServing() {
-        return raftRequests != null;
+        return inbound.isServing();
     }
 
     /** Serves requests for JRaft from now on. */
     public void serve(RaftService requests) {
-        this.raftRequests = requests;
+        inbound.serve(requests);
     }
 
     public boolean isUsable(long memberId) {
@@ -438,10 +430,7 @@ public final class PeerTransport implements AutoCloseable {
         timer.shutdownNow();
         linksByMember.values().forEach(PeerLink::close);
         server.close();
-        RaftService requests = raftRequests;
-        if (requests != null) {
-            requests.close();
-        }
+        inbound.close();
         stopThreads();
     }
 
@@ -449,50 +438,5 @@ public final class PeerTransport implements AutoCloseable {
         timer.shutdownNow();
         workers.shutdown();
         loops.close();
-    }
-
-    private final class Requests implements PeerServer.Requests {
-        @Override
-        public void disconnected(PeerMember peer) {
-            disconnectListener.accept(peer);
-        }
-
-        @Override
-        public PeerMetrics metricsOf(PeerMember peer) {
-            return metrics.of(peer);
-        }
-
-        @Override
-        public void dataArrived(InboundStream stream, long atNanos) {
-            if (stallFilter.acknowledges(stream.lane())) {
-                stream.acknowledge();
-                linkOf(stream).ifPresent(link -> link.dataArrived(stream.lane(), atNanos));
-            }
-        }
-
-        private Optional<PeerLink> linkOf(InboundStream stream) {
-            return Optional.ofNullable(linksByMember.get(stream.from().memberId()));
-        }
-
-        @Override
-        public void request(InboundStream stream, Inbound frame) {
-            if (frame.message() instanceof Call call) {
-                calls.serve(stream, frame.id(), call);
-                return;
-            }
-            if (frame.type() == MessageType.GET_FILE) {
-                progress(stream.from().memberId()).ifPresent(ReplicationProgress::chunkRequested);
-            } else if (frame.message() instanceof AppendEntriesRequest append && append.getEntriesCount() == 0) {
-                linkOf(stream).ifPresent(link -> link.congestion().asFollower().onHeartbeat(System.nanoTime()));
-            }
-            RaftService requests = raftRequests;
-            if (requests == null) {
-                stream.answer(frame.id(), RaftRequestDispatcher.error("the member is not ready yet"));
-            } else if (stallFilter.refuses(frame.message())) {
-                stream.answer(frame.id(), RaftRequestDispatcher.error("the member is stalled"));
-            } else {
-                requests.serve(stream, frame);
-            }
-        }
     }
 }
