@@ -54,7 +54,7 @@ final class CongestionMonitor {
         if (nowNanos - loggedNanos >= LOG_PAUSE_NANOS) {
             loggedNanos = nowNanos;
             LOG.info(
-                    "the link to peer {} is congested, so its timeouts are longer while data arrives",
+                    "timeouts for peer {} are longer for now: data arrives late, as on a full link or after a pause",
                     peer.address().hostPort());
         }
         return CongestionRule.PAUSE_TIMEOUTS * timeoutNanos;
