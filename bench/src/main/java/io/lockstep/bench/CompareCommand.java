@@ -246,7 +246,7 @@ final class CompareCommand extends MeasurementCommand {
         SystemUnderTest peerSystem = peer.equals("none") ? null : servingCrowds(peer);
         boolean allServed = measureCrowds(comparison, subjectSystem);
         if (peerSystem != null) {
-            var unused = measureCrowds(comparison, peerSystem);
+            measureCrowds(comparison, peerSystem);
         }
         printLine(comparison.table());
         return allServed;

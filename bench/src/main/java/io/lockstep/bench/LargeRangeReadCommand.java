@@ -87,7 +87,7 @@ final class LargeRangeReadCommand extends ClusterBenchCommand {
                         .setKey(ByteString.copyFromUtf8(figure("list/%09d", key)))
                         .setValue(ByteString.copyFrom(value));
             }
-            var unused = kv.txn(txn.build());
+            kv.txn(txn.build());
         }
         printLine("%,d keys of %,d bytes written", keys, valueBytes);
     }

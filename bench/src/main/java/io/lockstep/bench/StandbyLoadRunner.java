@@ -23,7 +23,7 @@ record StandbyLoadRunner(
 
     /** Makes the standby follow the source. */
     void follow() {
-        var unused = SitesGrpc.newBlockingStub(toStandby.channel(0))
+        SitesGrpc.newBlockingStub(toStandby.channel(0))
                 .withDeadlineAfter(FOLLOW_SECONDS, TimeUnit.SECONDS)
                 .follow(FollowSiteRequest.newBuilder()
                         .addAllEndpoints(source.endpoints())

@@ -46,7 +46,7 @@ class AutoTlsTest {
         NodeFlags flags = new NodeFlags();
         String line = "--auto-tls=true --peer-auto-tls=true --name=" + name + " --data-dir=@"
                 + " --listen-client-urls=unix://@.plain,unixs://@.tls " + more;
-        var unused = new CommandLine(flags)
+        new CommandLine(flags)
                 .parseArgs(line.replace("@", directory.resolve(name).toString()).split(" "));
         for (ServerSocket socket : reserved) {
             socket.close();

@@ -78,7 +78,7 @@ class KeyFormsTest {
         Path certificate = Files.writeString(directory.resolve("crt"), edited("CERTIFICATE", signed(pair, "Ed25519")));
         Path key = Files.writeString(directory.resolve("key"), edited("PRIVATE KEY", bare(pair)));
         NodeFlags flags = new NodeFlags();
-        var unused = new CommandLine(flags).parseArgs("--tls-max-version=" + version);
+        new CommandLine(flags).parseArgs("--tls-max-version=" + version);
 
         try (KvNode node = KvNode.start(NodeConfig.embedded(directory.resolve("data"))
                 .clientUrls("https://127.0.0.1:0")

@@ -140,7 +140,7 @@ final class PageCommands {
     /** A new member knows its leader long before it has caught up. A refusal for lack of a user is an answer too. */
     private static boolean serves(KvNode node) {
         try {
-            var unused = ClusterGrpc.newBlockingStub(node.channel())
+            ClusterGrpc.newBlockingStub(node.channel())
                     .memberList(
                             MemberListRequest.newBuilder().setLinearizable(true).build());
             return true;

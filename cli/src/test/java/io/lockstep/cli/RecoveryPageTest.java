@@ -83,7 +83,7 @@ final class RecoveryPageTest {
         assertThat(page.run("ask livez", n1)).contains("serializable_read ok");
 
         long corrupt = n3.node().memberId();
-        var unused = MaintenanceGrpc.newBlockingStub(n1.node().channel())
+        MaintenanceGrpc.newBlockingStub(n1.node().channel())
                 .alarm(AlarmRequest.newBuilder()
                         .setAction(AlarmRequest.AlarmAction.ACTIVATE)
                         .setAlarm(AlarmType.CORRUPT)

@@ -190,7 +190,7 @@ final class SiteFailoverCommandsTest {
     }
 
     private static void alarm(Machine machine, AlarmRequest.AlarmAction action) {
-        var unused = MaintenanceGrpc.newBlockingStub(machine.node().channel())
+        MaintenanceGrpc.newBlockingStub(machine.node().channel())
                 .alarm(AlarmRequest.newBuilder()
                         .setAction(action)
                         .setAlarm(AlarmType.NOSPACE)
@@ -232,7 +232,7 @@ final class SiteFailoverCommandsTest {
                 .build()
                 .start();
         try {
-            var unused = SitesGrpc.newBlockingStub(a.node().channel())
+            SitesGrpc.newBlockingStub(a.node().channel())
                     .yield(YieldSiteRequest.newBuilder()
                             .setTo(record(a).getStandbys(0))
                             .build());

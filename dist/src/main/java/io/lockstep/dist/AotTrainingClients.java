@@ -149,7 +149,7 @@ final class AotTrainingClients {
     private void bulk(int number) {
         AsyncKeyspace keys = numbering.keys().async();
         IntStream.range(0, 100).forEach(each -> {
-            var unused = keys.put("batch/" + each, VALUE, PutOptions.DEFAULT);
+            keys.put("batch/" + each, VALUE, PutOptions.DEFAULT);
         });
         InterruptibleWait.await(keys.add("sum", 1));
         client.keys()

@@ -67,7 +67,7 @@ public final class Barrier {
         BlockingCallAdapter.refuseEventLoop();
         Party arrived = arrive(lease, timeout);
         try {
-            var unused = BlockingCallAdapter.await(arrived::entered);
+            BlockingCallAdapter.await(arrived::entered);
         } catch (ClientException failure) {
             // Wait until this party's key is deleted, so that the other parties don't count it twice if the caller
             // retries.
@@ -88,7 +88,7 @@ public final class Barrier {
      */
     public void leave(Duration timeout) {
         requireNonNull(timeout, "timeout");
-        var unused = BlockingCallAdapter.await(() -> leaveInner(timeout));
+        BlockingCallAdapter.await(() -> leaveInner(timeout));
     }
 
     /**
@@ -133,7 +133,7 @@ public final class Barrier {
     private void abandon() {
         Party was = outside();
         if (was != null) {
-            var unused = was.entry().leave();
+            was.entry().leave();
         }
     }
 

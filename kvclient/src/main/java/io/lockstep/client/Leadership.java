@@ -65,7 +65,7 @@ public final class Leadership implements AutoCloseable {
      */
     public void proclaim(String value) {
         requireNonNull(value, "value");
-        var unused = BlockingCallAdapter.await(() -> elections.proclaimInner(leader, ByteString.copyFromUtf8(value)));
+        BlockingCallAdapter.await(() -> elections.proclaimInner(leader, ByteString.copyFromUtf8(value)));
     }
 
     /** @deprecated use {@link #proclaim(String)}, or {@link Elections#proclaim} for bytes and a future */

@@ -170,7 +170,7 @@ public final class Maintenance {
                     CallOptions.DEFAULT,
                     SnapshotRequest.getDefaultInstance());
             try {
-                var unused = pieces.hasNext();
+                pieces.hasNext();
                 return pieces;
             } catch (StatusRuntimeException failed) {
                 if (!caller.balancer().dropsToken(failed.getStatus().getDescription())

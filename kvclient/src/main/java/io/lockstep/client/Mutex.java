@@ -56,13 +56,13 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      */
     @Override
     public void lock() {
-        var unused = acquireUninterruptibly(DurationClamp.FOREVER);
+        acquireUninterruptibly(DurationClamp.FOREVER);
     }
 
     /** Like {@link #lock}, but an interrupt ends the wait. */
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        var unused = tryLock(DurationClamp.FOREVER);
+        tryLock(DurationClamp.FOREVER);
     }
 
     /**
@@ -155,7 +155,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     private void confirmBusy() {
         if (!parts.mutexTable().isHeld(stored)) {
             ByteString key = stored.concat(ByteString.copyFromUtf8("/"));
-            var unused = BlockingCallAdapter.outcome(
+            BlockingCallAdapter.outcome(
                     parts.caller().range(GetOptions.DEFAULT.countOnly().toRequest(key)));
         }
     }

@@ -119,7 +119,7 @@ public final class WorkQueue {
          * @throws DefiniteFailure if this consumer no longer has the item
          */
         public void done() {
-            var unused = done(Txn.of());
+            done(Txn.of());
         }
 
         /**
@@ -234,7 +234,7 @@ public final class WorkQueue {
     }
 
     private void commit(Op... steps) {
-        var unused = write(idempotencyKey ->
+        write(idempotencyKey ->
                 Txn.when(idempotencyKey.isUnchanged()).then(steps).then(idempotencyKey.change(ByteString.EMPTY)));
     }
 
@@ -332,7 +332,7 @@ public final class WorkQueue {
                     break;
                 }
                 Op back = Op.put(keys.item(newId()), item.get().bytes()).in(KeyPrefix.NONE);
-                var unused = item.get().done(Txn.of(back));
+                item.get().done(Txn.of(back));
             }
         }
         return moved;

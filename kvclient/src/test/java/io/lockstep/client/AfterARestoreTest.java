@@ -69,7 +69,7 @@ final class AfterARestoreTest {
         for (int i = 0; i < 50; i++) {
             keys.put("lost", "by the restore");
         }
-        var unused = new BackupRestorer(
+        new BackupRestorer(
                         "n",
                         folder.resolve("after"),
                         Map.of("n", HostPort.parse("peer", peers.get("n"))),
@@ -87,7 +87,7 @@ final class AfterARestoreTest {
     void writesThatHappenOnce_whoseMarksWentBack_areStored() throws IOException {
         Runnable addToEach = () -> {
             keys.queue("q").add("item");
-            var unused = keys.counter("counter").add(1);
+            keys.counter("counter").add(1);
             keys.update("text", text -> Optional.of(text.orElse("") + "x"));
         };
         addToEach.run();
@@ -104,7 +104,7 @@ final class AfterARestoreTest {
 
     @Test
     void counter_whoseKeysWereImportedAgain_losesNoAddition() {
-        var unused = keys.counter("counter").add(1);
+        keys.counter("counter").add(1);
         keys.list("counter").forEach(key -> keys.put(key.key(), key.value()));
 
         assertThat(keys.counter("counter").add(1)).isEqualTo(2);

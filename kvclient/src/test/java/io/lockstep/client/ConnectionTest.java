@@ -106,7 +106,7 @@ final class ConnectionTest {
                         .endpoints("127.0.0.1:" + broken.getLocalPort())
                         .build()) {
             for (int watch = 0; watch < 20; watch++) {
-                var unused = client.keys().async().watch(WatchOptions.key("k").from(1), event -> {}, failure -> {});
+                client.keys().async().watch(WatchOptions.key("k").from(1), event -> {}, failure -> {});
             }
             broken.setSoTimeout(30_000);
             for (int connection = 0; connection < 10; connection++) {

@@ -166,7 +166,7 @@ class EventsTest extends OnThreeNodes {
     @Test
     void watch_thatMissedCompactedChanges_endsTheStreamWithThatFailure() {
         put("compacted", 1);
-        var unused = client.sync().compact(put("compacted", 1), false);
+        client.sync().compact(put("compacted", 1), false);
 
         Heard heard = subscribe(WatchOptions.key("compacted").from(1));
 

@@ -25,8 +25,7 @@ class LeasesTest extends OnThreeNodes {
     }
 
     private void attach(String key, Lease lease) {
-        var unused =
-                client.sync().put(ByteString.copyFromUtf8(key), ByteString.EMPTY, PutOptions.DEFAULT.lease(lease.id()));
+        client.sync().put(ByteString.copyFromUtf8(key), ByteString.EMPTY, PutOptions.DEFAULT.lease(lease.id()));
     }
 
     private boolean isThere(String key) {
@@ -70,7 +69,7 @@ class LeasesTest extends OnThreeNodes {
     @Test
     void leaseThatIsRevokedElsewhere_isLost() {
         try (Lease lease = client.sync().openLease(TTL)) {
-            var unused = client.sync().revokeLease(lease.id());
+            client.sync().revokeLease(lease.id());
             await().atMost(TIMEOUT).until(() -> lease.lost().isDone());
             assertThat(lease.isAlive()).isFalse();
         }
@@ -136,6 +135,6 @@ class LeasesTest extends OnThreeNodes {
         assertThat(client.sync().keepAliveOnce(4711).getTTL()).isZero();
         assertThat(TimeUnit.SECONDS.toMillis(client.sync().grantLease(1, -9).getTTL()))
                 .isPositive();
-        var unused = client.sync().revokeLease(-9);
+        client.sync().revokeLease(-9);
     }
 }

@@ -53,7 +53,7 @@ class LocksTest extends OnThreeNodes {
     @Tag("timing")
     void lockOfAHolderThatIsGone_isFreeAfterItsLease() {
         Lease gone = client.sync().openLease(Duration.ofSeconds(5));
-        var unused = client.sync().lock("gone", gone, TIMEOUT);
+        client.sync().lock("gone", gone, TIMEOUT);
         gone.leave();
         try (Lease lease = client.sync().openLease(TTL);
                 Lock lock = client.sync().lock("gone", lease, TIMEOUT)) {
@@ -244,7 +244,7 @@ class LocksTest extends OnThreeNodes {
             CompletableFuture<Leadership> two =
                     client.elections().campaign(bytes("who"), bytes("two"), second, TIMEOUT);
             await().atMost(TIMEOUT).until(() -> places("who") == 2);
-            var unused = one.proclaim(bytes("uno")).join();
+            one.proclaim(bytes("uno")).join();
             await().atMost(TIMEOUT).until(() -> seen.contains("uno"));
             assertThat(client.sync().electedLeader("who").orElseThrow().getValue())
                     .isEqualTo(bytes("uno"));

@@ -202,7 +202,7 @@ class NumberedWritesTest extends OnThreeNodes {
             client.keys().withTimeout(Duration.ofSeconds(40)).put("large/" + key, "x".repeat(1 << 20));
         }
         AsyncKeyspace keys = lossy.keys().async();
-        var unused = keys.put("large/before", "");
+        keys.put("large/before", "");
         CompletableFuture<Long> deleted = keys.delete(KeyRange.prefix("large/"));
         keys.put("large/after", "").join();
         assertThat(deleted.join()).isEqualTo(67);

@@ -149,7 +149,7 @@ final class QueueWorkerTest {
                 .leaseTtl(Duration.ofSeconds(5))
                 .interceptors(new RequestRecorder(sent))
                 .build()) {
-            var unused = cutOff.keys()
+            cutOff.keys()
                     .queue("outage")
                     .worker(AT_ONCE.attempts(1), item -> {
                         link.cut();

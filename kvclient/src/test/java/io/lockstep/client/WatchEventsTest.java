@@ -70,7 +70,7 @@ class WatchEventsTest extends OnThreeNodes {
     @Test
     void watch_thatMissedCompactedChanges_endsWithThatFailure() {
         put("compacted", "1");
-        var unused = client.sync().compact(put("compacted", "2"), false);
+        client.sync().compact(put("compacted", "2"), false);
 
         try (Watch watch = client.watch(WatchOptions.key("compacted").from(1), heard::add, ended::complete)) {
             assertThat(ended.orTimeout(30, TimeUnit.SECONDS).join())

@@ -146,7 +146,7 @@ final class WatchStartTest {
     void watch_onTheEventLoop_returnsAtOnceAndStartsLater() {
         CompletableFuture<Watch> watch = new CompletableFuture<>();
 
-        var unused = client.caller()
+        client.caller()
                 .balancer()
                 .schedule(
                         0,
@@ -169,7 +169,7 @@ final class WatchStartTest {
         await().atMost(TIMEOUT).until(() -> answeredUpTo.get() >= compacted);
 
         cluster.restart(0);
-        var unused = keys.get("idle"); // a write on the old connection would have an unknown outcome
+        keys.get("idle"); // a write on the old connection would have an unknown outcome
         keys.put("idle", "new");
 
         assertThat(heard.take()).isEqualTo("1 events");

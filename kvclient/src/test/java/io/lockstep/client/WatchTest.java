@@ -87,7 +87,7 @@ class WatchTest extends OnThreeNodes {
             for (int member = 0; member < 3; member++) {
                 cluster.kill(member);
                 // A read is always retried, so after it the client has left the dead member.
-                var unused = client.withTimeout(TIMEOUT).sync().get("resumed");
+                client.withTimeout(TIMEOUT).sync().get("resumed");
                 for (int i = 0; i < 5; i++) {
                     put("resumed", Integer.toString(11 + member * 5 + i));
                 }
@@ -106,7 +106,7 @@ class WatchTest extends OnThreeNodes {
     void watch_ofACompactedRevision_isToldSo() {
         put("compacted", "1");
         long kept = put("compacted", "2");
-        var unused = client.sync().compact(kept, false);
+        client.sync().compact(kept, false);
         Heard heard = new Heard();
         try (Watch watch = client.watch(key("compacted", 1), heard)) {
             await().atMost(TIMEOUT).until(() -> !heard.compacted.isEmpty());

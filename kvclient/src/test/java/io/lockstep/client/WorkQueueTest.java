@@ -172,7 +172,7 @@ class WorkQueueTest extends OnThreeNodes {
             AtomicBoolean cancelled = new AtomicBoolean();
             Thread taker = new Thread(() -> {
                 try {
-                    var unused = queue.take(lease, TIMEOUT);
+                    queue.take(lease, TIMEOUT);
                 } catch (CancellationException expected) {
                     cancelled.set(true);
                 }

@@ -21,7 +21,7 @@ final class LogAndCloseHandler implements FatalHandler {
     public void onFatal(String what, @Nullable Throwable cause) {
         LOG.error("the node can't continue and is closed: {}", what, cause);
         // Close on a separate thread, because closing may wait for the calling thread.
-        var unused = started.thenAccept(node -> {
+        started.thenAccept(node -> {
             DaemonThreads.newThread(node::close, "lockstep-close").start();
         });
     }

@@ -44,7 +44,7 @@ class EmbeddedNodeTest {
     }
 
     private static void put(KvNode node, String key, String value) {
-        var unused = kv(node.channel()).put(putRequest(key, value));
+        kv(node.channel()).put(putRequest(key, value));
     }
 
     private static RangeResponse get(KvNode node, String key) {
@@ -106,7 +106,7 @@ class EmbeddedNodeTest {
                     node.channel(),
                     MetadataUtils.newAttachHeadersInterceptor(dial),
                     MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers));
-            var unused = kv(channel).range(getRequest("k"));
+            kv(channel).range(getRequest("k"));
             assertThat(trailers.get().get(Metadata.Key.of("lockstep-served", Metadata.ASCII_STRING_MARSHALLER)))
                     .isIn("bounded", "linearizable");
         }

@@ -362,7 +362,7 @@ class LostMajorityTest {
         var maintenance = MaintenanceGrpc.newBlockingStub(nodes.node(leader).channel());
         long committed = maintenance.status(StatusRequest.getDefaultInstance()).getRaftIndex();
         Throwable outcome = catchThrowable(() -> {
-            var unused = nodes.kv(leader).put(NamedNodes.put("unknown"));
+            nodes.kv(leader).put(NamedNodes.put("unknown"));
         });
         long lastIndex = maintenance.status(StatusRequest.getDefaultInstance()).getRaftIndex();
         assertThat(lastIndex).as("set-up: the write is in the leader's log").isGreaterThan(committed);

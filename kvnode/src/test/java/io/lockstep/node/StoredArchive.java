@@ -47,7 +47,7 @@ final class StoredArchive {
                     request -> request.getTermsBuilder()
                             .setRule(ConflictRule.NEWEST)
                             .setRetentionMillis(Duration.ofDays(1).toMillis()));
-            var unused = WritesGrpc.newBlockingStub(node.channel())
+            WritesGrpc.newBlockingStub(node.channel())
                     .add(AddRequest.newBuilder()
                             .setKey(copyFromUtf8("visits"))
                             .setDelta(5)
@@ -70,7 +70,7 @@ final class StoredArchive {
                 KvNode peer = StoredSites.start(folder.resolve("peer"))) {
             StoredSites.introduce(source, peer);
             StoredSample.put(source.channel(), "carts/ada", "tea", 0);
-            var unused = sites.follow(FollowSiteRequest.newBuilder()
+            sites.follow(FollowSiteRequest.newBuilder()
                     .addEndpoints("http://127.0.0.1:"
                             + source.clientAddresses().get(0).getPort())
                     .build());
@@ -83,6 +83,6 @@ final class StoredArchive {
                                     .getInheritance()
                                     .getWhole());
         }
-        var unused = sites.lead(LeadSiteRequest.newBuilder().setPromote(true).build());
+        sites.lead(LeadSiteRequest.newBuilder().setPromote(true).build());
     }
 }

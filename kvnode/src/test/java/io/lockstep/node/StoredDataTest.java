@@ -126,7 +126,7 @@ class StoredDataTest {
     void log_afterTheUpgradeIsFinished_movesToSegmentsWithoutAWrite() throws IOException {
         Path directory = sample("stopped");
         try (KvNode node = start(NodeConfig.embedded(directory).clientUrls().build())) {
-            var unused = NamedNodes.served(() ->
+            NamedNodes.served(() ->
                     SitesGrpc.newBlockingStub(node.channel()).finishUpgrade(FinishUpgradeRequest.getDefaultInstance()));
 
             await().atMost(NamedNodes.TIMEOUT).until(() -> Files.notExists(directory.resolve("raft/log/CURRENT")));

@@ -79,16 +79,16 @@ final class StoredSample {
             put(channel, "fruit", fruit, 0);
         }
         put(channel, "gone", "soon", 0);
-        var unused1 = KVGrpc.newBlockingStub(channel)
+        KVGrpc.newBlockingStub(channel)
                 .deleteRange(
                         DeleteRangeRequest.newBuilder().setKey(bytes("gone")).build());
-        var unused2 = LeaseGrpc.newBlockingStub(channel)
+        LeaseGrpc.newBlockingStub(channel)
                 .leaseGrant(LeaseGrantRequest.newBuilder()
                         .setID(LEASE)
                         .setTTL(A_HUNDRED_YEARS)
                         .build());
         put(channel, "jobs/holder", "ann", LEASE);
-        var unused3 = KVGrpc.newBlockingStub(channel)
+        KVGrpc.newBlockingStub(channel)
                 .compact(CompactionRequest.newBuilder()
                         .setRevision(3)
                         .setPhysical(true)
@@ -97,27 +97,26 @@ final class StoredSample {
     }
 
     private static void users(AuthGrpc.AuthBlockingStub auth) {
-        var unused1 = auth.userAdd(AuthUserAddRequest.newBuilder()
+        auth.userAdd(AuthUserAddRequest.newBuilder()
                 .setName("ann")
                 .setPassword("secret")
                 .build());
-        var unused2 =
-                auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("jobs").build());
-        var unused3 = auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+        auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("jobs").build());
+        auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                 .setName("jobs")
                 .setPerm(Permission.newBuilder()
                         .setPermType(Permission.Type.READWRITE)
                         .setKey(bytes("jobs/"))
                         .setRangeEnd(bytes("jobs0")))
                 .build());
-        var unused4 = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+        auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
                 .setUser("ann")
                 .setRole("jobs")
                 .build());
     }
 
     static void put(Channel channel, String key, String value, long lease) {
-        var unused = KVGrpc.newBlockingStub(channel)
+        KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .put(PutRequest.newBuilder()
                         .setKey(bytes(key))

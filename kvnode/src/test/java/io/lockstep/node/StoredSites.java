@@ -60,7 +60,7 @@ final class StoredSites {
         var writes = WritesGrpc.newBlockingStub(b.channel());
         BatchRequest batch =
                 batch(writes.ticket(TicketRequest.getDefaultInstance()).getTicket());
-        var unused = writes.batch(batch);
+        writes.batch(batch);
         Files.write(folder.resolve("batch"), batch.toByteArray());
         b.faults().crash();
         StoredSample.copy(folder.resolve("running-b"), folder.resolve("site-b"));
@@ -115,7 +115,7 @@ final class StoredSites {
     static void change(KvNode site, Consumer<ChangeShareRequest.Builder> change) {
         ChangeShareRequest.Builder request = ChangeShareRequest.newBuilder().setPrefix(copyFromUtf8(PREFIX));
         change.accept(request);
-        var unused = SharesGrpc.newBlockingStub(site.channel()).change(request.build());
+        SharesGrpc.newBlockingStub(site.channel()).change(request.build());
     }
 
     /** Returns the versions of all conflicts, each as {@code key=value at site}. */

@@ -96,7 +96,7 @@ class TlsNodeTest {
     }
 
     private static void put(Channel channel, String key) {
-        var unused = KVGrpc.newBlockingStub(channel)
+        KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .put(putRequest(key));
     }
@@ -104,16 +104,16 @@ class TlsNodeTest {
     private void withAuth() {
         AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(root).withDeadlineAfter(20, TimeUnit.SECONDS);
         for (String user : List.of("root", "ann")) {
-            var unused = auth.userAdd(AuthUserAddRequest.newBuilder()
+            auth.userAdd(AuthUserAddRequest.newBuilder()
                     .setName(user)
                     .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
                     .build());
         }
-        var unusedGrant = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+        auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
                 .setUser("root")
                 .setRole("root")
                 .build());
-        var unusedEnable = auth.authEnable(AuthEnableRequest.getDefaultInstance());
+        auth.authEnable(AuthEnableRequest.getDefaultInstance());
     }
 
     @Test

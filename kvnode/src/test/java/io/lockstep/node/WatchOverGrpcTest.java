@@ -150,7 +150,7 @@ class WatchOverGrpcTest {
         put("a", "1");
         put("a", "2");
         put("a", "3");
-        var unused = kv().compact(CompactionRequest.newBuilder()
+        kv().compact(CompactionRequest.newBuilder()
                 .setRevision(3)
                 .setPhysical(true)
                 .build());
@@ -271,11 +271,11 @@ class WatchOverGrpcTest {
     }
 
     private void put(String key, ByteString value) {
-        var unused = kv().put(putRequest(key, value));
+        kv().put(putRequest(key, value));
     }
 
     private void delete(String key) {
-        var unused = kv().deleteRange(
+        kv().deleteRange(
                         DeleteRangeRequest.newBuilder().setKey(bytes(key)).build());
     }
 

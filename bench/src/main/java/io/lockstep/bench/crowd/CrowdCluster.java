@@ -112,7 +112,7 @@ public final class CrowdCluster implements AutoCloseable {
     public void renewCertificate() throws IOException, InterruptedException {
         Path folder = members.folder().resolve(CLIENT_TLS);
         Files.delete(new AutoCertificate(folder).certificate());
-        var unused = Servers.sharedCertificate(folder);
+        Servers.sharedCertificate(folder);
         TimeUnit.SECONDS.sleep(2); // members look for new files once a second
         members.awaitReady();
     }

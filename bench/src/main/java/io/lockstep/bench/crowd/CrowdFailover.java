@@ -71,7 +71,7 @@ public final class CrowdFailover {
 
     private void runSteps(int clients) throws IOException, InterruptedException {
         LoopbackCluster members = cluster.members();
-        var unused = timed(() -> fleet.join(clients));
+        timed(() -> fleet.join(clients));
         fleet.awaitRenewals();
         step = "the leader's kill";
         takeDown(cluster.leader(), members::kill);

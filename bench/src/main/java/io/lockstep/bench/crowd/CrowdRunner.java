@@ -36,7 +36,7 @@ public final class CrowdRunner implements AutoCloseable {
             }
             long warmNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmupSeconds);
             while (System.nanoTime() - warmNanos < 0) {
-                var unused = runOnce(cluster, load, clients, 1);
+                runOnce(cluster, load, clients, 1);
             }
             cluster.members().settle();
             return runOnce(cluster, load, clients, seconds);

@@ -54,7 +54,7 @@ public final class OrderedAdder implements AutoCloseable {
             for (long next = 1; ; next++) {
                 long expected = next;
                 free.acquire();
-                var unused = keys.add(KEY, 1).whenComplete((sum, failure) -> {
+                keys.add(KEY, 1).whenComplete((sum, failure) -> {
                     if (failure == null) {
                         (sum == expected ? right : wrong).increment();
                     } else {

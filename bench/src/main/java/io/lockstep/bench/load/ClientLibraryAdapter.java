@@ -68,7 +68,7 @@ public final class ClientLibraryAdapter extends LoadClient {
 
     @Override
     void start(int connection, Operation operation, Completion completion) {
-        var unused = clients.get(connection)
+        clients.get(connection)
                 .apply(((Operation.Put) operation).request())
                 .whenComplete((done, failure) -> completion.done(
                         null, failure == null ? Status.OK : Status.UNKNOWN.withDescription(failure.toString())));

@@ -93,7 +93,7 @@ final class ClosedLoop implements LoadLoop {
         } else {
             // The next call starts on the timer thread. A call that fails at once completes on this stack, so starting
             // the next one here could recurse without end.
-            var unused = pauses.schedule(() -> next(client), PAUSE_AFTER_ERROR_MILLIS, TimeUnit.MILLISECONDS);
+            pauses.schedule(() -> next(client), PAUSE_AFTER_ERROR_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -85,6 +85,6 @@ public final class OverloadGenerator {
 
     /** Waits until the calls in flight have ended, which their deadlines ensure. */
     public void drain() throws InterruptedException {
-        var unused = free.tryAcquire(MAX_OUTSTANDING, DRAIN_SECONDS, TimeUnit.SECONDS);
+        free.tryAcquire(MAX_OUTSTANDING, DRAIN_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -36,7 +36,7 @@ final class LagProbes implements AutoCloseable {
     /** Sends a probe without waiting, so that a slow site gets as many probes as a fast one. */
     void send(int number) {
         CompletableFuture<Long> acked = probes.get(number).ackedNanos();
-        var unused = from.async().put(Integer.toString(number), "").whenComplete((done, failure) -> {
+        from.async().put(Integer.toString(number), "").whenComplete((done, failure) -> {
             if (failure == null) {
                 acked.complete(System.nanoTime());
             } else {

@@ -23,7 +23,7 @@ public record SharedPrefixLink(SiteUnderLoad a, SiteUnderLoad b, String prefix) 
 
     void share() {
         ShareOptions options = ShareOptions.DEFAULT.withName("a").withTheirName("b");
-        var unused = a.client().shares().share(prefix, b.client(), options).join();
+        a.client().shares().share(prefix, b.client(), options).join();
     }
 
     void cut() {

@@ -87,7 +87,7 @@ public final class SiteUnderLoad implements AutoCloseable {
     /** Defragments one member, and returns the size of its state. */
     long storedBytes() {
         Endpoint member = client.endpoints().get(0);
-        var unused = client.maintenance().defragment(member).join();
+        client.maintenance().defragment(member).join();
         return client.maintenance().status(member).join().getDbSize();
     }
 
@@ -102,7 +102,7 @@ public final class SiteUnderLoad implements AutoCloseable {
 
     /** Returns the bytes of the pages that this site has received. Each of its leaders counts them from zero. */
     long receivedBytes(String prefix) {
-        var unused = status(prefix);
+        status(prefix);
         return receivedBelow(prefix).total();
     }
 
@@ -113,7 +113,7 @@ public final class SiteUnderLoad implements AutoCloseable {
     Content content(String prefix) {
         CRC32C checksum = new CRC32C();
         AtomicLong keys = new AtomicLong();
-        var unused = client.keys().scan(prefix, stored -> {
+        client.keys().scan(prefix, stored -> {
             keys.incrementAndGet();
             checksum.update(stored.keyBytes().asReadOnlyByteBuffer());
             checksum.update(stored.valueBytes().asReadOnlyByteBuffer());

@@ -31,7 +31,7 @@ final class LeaderLoss {
             List<String> survivors = new ArrayList<>(members.endpoints());
             survivors.remove(leader);
             try (GrpcConnections connections = cluster.connect(survivors)) {
-                var unused = CheckedLoad.during(connections.channel(0), () -> {}); // warms the restarted member up
+                CheckedLoad.during(connections.channel(0), () -> {}); // warms the restarted member up
                 results.add(CheckedLoad.during(connections.channel(0), () -> members.kill(leader)));
             }
             progress.accept(results.get(round).text());

@@ -88,7 +88,7 @@ public final class SituationRunner implements AutoCloseable {
                 : CrowdCluster.plain(first, size.members(), folder)) {
             try {
                 try (GrpcConnections warmUp = own.connect(own.members().endpoints())) {
-                    var unused = CheckedLoad.during(warmUp.channel(0), () -> TimeUnit.SECONDS.sleep(size.seconds()));
+                    CheckedLoad.during(warmUp.channel(0), () -> TimeUnit.SECONDS.sleep(size.seconds()));
                 }
                 return situation == Situation.KILL
                         ? LeaderLoss.kill(own, size.rounds(), progress)

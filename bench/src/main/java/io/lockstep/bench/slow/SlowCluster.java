@@ -231,7 +231,7 @@ final class SlowCluster implements AutoCloseable {
         CompactionRequest all = CompactionRequest.newBuilder()
                 .setRevision(awaitRevision(leader))
                 .build();
-        var unused = call(leader, kv -> kv.compact(all));
+        call(leader, kv -> kv.compact(all));
     }
 
     private <T> Optional<T> call(int node, Function<KVGrpc.KVBlockingStub, T> call) {

@@ -84,7 +84,7 @@ final class PerfCheckLoadGenerator {
                 .getBytes(StandardCharsets.US_ASCII);
         System.arraycopy(number, 0, random, 0, number.length);
         long begin = System.nanoTime();
-        var unused = client.keys()
+        client.keys()
                 .async()
                 .put(prefix.concat(ByteString.copyFrom(random)), value, PutOptions.DEFAULT)
                 .whenComplete((answer, failure) -> ended(System.nanoTime() - begin, failure));

@@ -61,7 +61,7 @@ public final class ScratchDirectory implements AutoCloseable {
         FileChannel channel = null;
         try {
             channel = FileChannel.open(begun, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            var unused = channel.lock();
+            channel.lock();
             Files.move(begun, folder.resolve(LOCK));
         } catch (IOException unsupported) {
             // Without a lock file, later commands report the folder instead of deleting it.

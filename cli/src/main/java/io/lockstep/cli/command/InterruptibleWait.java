@@ -34,7 +34,7 @@ public final class InterruptibleWait {
 
     /** Removes the hook. Also clears the thread's interrupt flag, which would abort the clean-up that follows. */
     public static void removeShutdownHook(Thread hook) {
-        var unused = Thread.interrupted();
+        Thread.interrupted();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException ending) {

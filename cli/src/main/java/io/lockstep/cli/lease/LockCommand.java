@@ -126,7 +126,7 @@ final class LockCommand extends ClientCommand {
     }
 
     static int awaitLoss(String what, CompletableFuture<Void> lost) {
-        var unused = InterruptibleWait.await(lost);
+        InterruptibleWait.await(lost);
         throw new CommandFailed(lost(what));
     }
 

@@ -90,7 +90,7 @@ public final class ReadinessCheck implements AutoCloseable {
 
     /** Makes one attempt to let the node apply all writes that are acknowledged by now. */
     void catchUp(LocalNode node) {
-        var unused = whyNot(node);
+        whyNot(node);
     }
 
     /**

@@ -210,7 +210,7 @@ final class UpCommand implements Callable<Integer> {
                     "--share starts a further site, which shares with the first: name it, as in --site b");
         }
         if (share != null) {
-            var unused = PrefixSharingSetup.prefix(share);
+            PrefixSharingSetup.prefix(share);
         }
     }
 

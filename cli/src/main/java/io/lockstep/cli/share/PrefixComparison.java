@@ -58,7 +58,7 @@ final class PrefixComparison {
             return SharedPrefixComparisonResult.failed(
                     between, "the site at the endpoints of " + between.there() + " does not share it under that name");
         }
-        var unused = exchange(); // This only reduces the suspects. Sites that are cut off may still be equal.
+        exchange(); // This only reduces the suspects. Sites that are cut off may still be equal.
         scanKeys(progress);
         scanConflicts();
         String obstacle = decide();
@@ -175,7 +175,7 @@ final class PrefixComparison {
                 SharedPrefixStatusReader.require(receiver, between.prefix()).peer(sender.site());
         Predicate<Peer> hasMerged = peer ->
                 peer.merged().includes(sender.progress()) || sender.progress().sequence() == 0;
-        var unused = SharedPrefixStatusReader.await(
+        SharedPrefixStatusReader.await(
                 EXCHANGE_TIMEOUT,
                 () -> link.get()
                         .map(peer -> hasMerged.test(peer) || peer.cut() || peer.stopped())

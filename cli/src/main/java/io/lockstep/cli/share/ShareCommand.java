@@ -151,8 +151,8 @@ final class ShareCommand extends MutatingShareCommand {
             throw CommandFailed.usage("--with is missing: name the other site; or give only --conflicts or --retention,"
                     + " to change them for a prefix that is shared already");
         }
-        var unusedPrefix = PrefixSharingSetup.prefix(prefix);
-        var unused = options();
+        PrefixSharingSetup.prefix(prefix);
+        options();
     }
 
     private ShareOptions options() {

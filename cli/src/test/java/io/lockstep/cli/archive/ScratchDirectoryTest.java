@@ -31,7 +31,7 @@ final class ScratchDirectoryTest {
         Console console = new KvRun(Map.of("TMPDIR", "tmp"), temp).console(said);
 
         try (FileChannel held = FileChannel.open(running.resolve("lock"), StandardOpenOption.WRITE)) {
-            var unused = held.lock();
+            held.lock();
             try (ScratchDirectory first = new ScratchDirectory(temp, console);
                     ScratchDirectory second = new ScratchDirectory(temp, console)) {
                 assertThat(first.path.resolve("lock")).exists();

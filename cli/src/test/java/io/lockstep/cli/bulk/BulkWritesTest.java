@@ -48,7 +48,7 @@ final class BulkWritesTest {
         }
         ChangeShareRequest.Builder share = ChangeShareRequest.newBuilder().setPrefix(ByteString.copyFromUtf8("carts/"));
         share.getJoinBuilder().setSite("a").addPeersBuilder().setSite("b").addEndpoints(cluster.endpoint(0));
-        var unused = SharesGrpc.newBlockingStub(cluster.channel(0)).change(share.build());
+        SharesGrpc.newBlockingStub(cluster.channel(0)).change(share.build());
         assertThat(kv("", "auth enable").exitCode()).isZero();
     }
 

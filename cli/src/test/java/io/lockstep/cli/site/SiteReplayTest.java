@@ -159,7 +159,7 @@ final class SiteReplayTest {
         Join.Builder join = Join.newBuilder()
                 .setSite("a")
                 .addPeers(Peer.newBuilder().setSite("b").addEndpoints(cluster.endpoint(0)));
-        var unused = SharesGrpc.newBlockingStub(cluster.channel(0))
+        SharesGrpc.newBlockingStub(cluster.channel(0))
                 .change(ChangeShareRequest.newBuilder()
                         .setPrefix(ByteString.copyFromUtf8("carts/"))
                         .setJoin(join)

@@ -145,7 +145,7 @@ final class Clients {
     /** Sends writes that a leader without a majority keeps in its log, and never answers. */
     void writeUnanswered(WalkMachine at) {
         for (int i = 0; i < UNANSWERED_WRITES; i++) {
-            var unused = at.client().raw().put(PutOptions.DEFAULT.toRequest(bytes("unanswered"), bytes("maybe")));
+            at.client().raw().put(PutOptions.DEFAULT.toRequest(bytes("unanswered"), bytes("maybe")));
         }
     }
 

@@ -238,7 +238,7 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
 
     Outcome fill(WalkMachine at) {
         try {
-            var unused = MaintenanceGrpc.newBlockingStub(at.authorizedChannel())
+            MaintenanceGrpc.newBlockingStub(at.authorizedChannel())
                     .withDeadlineAfter(2, TimeUnit.SECONDS)
                     .alarm(AlarmRequest.newBuilder()
                             .setAction(AlarmRequest.AlarmAction.ACTIVATE)

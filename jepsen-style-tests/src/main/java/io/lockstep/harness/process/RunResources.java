@@ -95,7 +95,7 @@ public final class RunResources {
      */
     static synchronized void sweep(Set<String> dead) throws IOException {
         try (FileChannel lock = FileChannel.open(ROOT.resolve("sweep.lock"), CREATE, WRITE)) {
-            var unused = lock.lock(); // closing the channel releases the lock
+            lock.lock(); // closing the channel releases the lock
             List<Path> folders;
             try (Stream<Path> list = Files.list(ROOT)) {
                 folders = list.filter(path -> path.getFileName().toString().matches("\\d+"))

@@ -85,7 +85,7 @@ public final class BulkClient implements AutoCloseable {
      */
     public boolean isCaughtUp() {
         try {
-            var unused = KVGrpc.newBlockingStub(channel)
+            KVGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(PAGE_DEADLINE_SECONDS, TimeUnit.SECONDS)
                     .range(RangeRequest.newBuilder().setKey(key(0)).build());
             return true;

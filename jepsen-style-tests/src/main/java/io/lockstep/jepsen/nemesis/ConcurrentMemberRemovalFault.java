@@ -54,7 +54,7 @@ final class ConcurrentMemberRemovalFault implements Fault {
         KvClient client = cluster.admin(asked).connect();
         members.forEach((node, member) ->
                 removals.put(node, client.cluster().remove(member).handle((response, failure) -> outcomeOf(failure))));
-        var unused = CompletableFuture.allOf(removals.values().toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(removals.values().toArray(CompletableFuture<?>[]::new))
                 .thenRunAsync(client::close, new ThreadPerTaskExecutor());
         String problem = awaitRefusal();
         removals.forEach((node, removal) -> {

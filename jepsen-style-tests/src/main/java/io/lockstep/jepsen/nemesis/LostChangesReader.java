@@ -42,7 +42,7 @@ final class LostChangesReader implements WatchListener {
                 .build();
         LostChangesReader changes = new LostChangesReader(to);
         try (KvClient client = admin.connect()) {
-            var unused = client.raw().watch(request, changes); // closing the client ends the watch
+            client.raw().watch(request, changes); // closing the client ends the watch
             return changes.all
                     .orTimeout(admin.timeout().toMillis(), TimeUnit.MILLISECONDS)
                     .join();

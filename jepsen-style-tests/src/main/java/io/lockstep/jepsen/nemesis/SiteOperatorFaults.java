@@ -105,7 +105,7 @@ final class SiteOperatorFaults {
                         // A site refuses to yield to a standby that has lost contact. So each attempt first lets the
                         // standby reconnect, and blocks it just before the request.
                         firewall.open();
-                        var unused = standby.health().awaitReads(Nemesis.RECOVERY);
+                        standby.health().awaitReads(Nemesis.RECOVERY);
                         Site successor = StandbyFaults.site(standby);
                         SiteSwitchClient leader = SiteSwitchClient.of(cluster);
                         firewall.closeTo(standby);

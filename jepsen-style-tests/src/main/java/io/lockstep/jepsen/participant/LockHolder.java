@@ -141,11 +141,11 @@ final class LockHolder implements Runnable {
     /** Releases the lock: half of the time with an unlock call, and otherwise just by revoking the lease. */
     private void release(ByteString key, long lease) {
         if (random.nextBoolean()) {
-            var unused = LockGrpc.newBlockingStub(anyMember())
+            LockGrpc.newBlockingStub(anyMember())
                     .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
                     .unlock(UnlockRequest.newBuilder().setKey(key).build());
         }
-        var unused = leases().leaseRevoke(
+        leases().leaseRevoke(
                         LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 }

@@ -76,7 +76,7 @@ final class LockAndSemaphoreUser implements Runnable {
             heldNanos = lock.isHeld() ? nowNanos : heldNanos;
         }
         if (loses) {
-            var unused = context.revokeSecretly(lease);
+            context.revokeSecretly(lease);
             context.pauseUpTo(MARK_PAUSE_MILLIS);
             String value = holder + "." + marks.size();
             marks.add(new LockOrPermitHold.FencedWrite(

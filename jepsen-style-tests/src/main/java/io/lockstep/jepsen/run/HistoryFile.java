@@ -243,7 +243,7 @@ public final class HistoryFile {
     private void readOperation(JsonObject json) {
         int index = OperationJson.integer(json, "index");
         if (OperationJson.text(json, "type").equals("invoke")) {
-            var unused = OperationJson.operation(json, null); // so that a mistake is reported at its own line
+            OperationJson.operation(json, null); // so that a mistake is reported at its own line
             if (open.put(index, json) != null) {
                 throw new IllegalArgumentException("operation " + index + " begins twice");
             }

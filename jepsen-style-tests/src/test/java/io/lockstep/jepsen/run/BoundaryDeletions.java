@@ -49,7 +49,7 @@ final class BoundaryDeletions implements AutoCloseable {
                 byte[] value = new byte
                         [lacking
                                 + (found.isEmpty() ? 0 : found.get(0).getValue().size())];
-                var unused = kv.put(PutRequest.newBuilder()
+                kv.put(PutRequest.newBuilder()
                         .setKey(key)
                         .setValue(ByteString.copyFrom(value))
                         .build());

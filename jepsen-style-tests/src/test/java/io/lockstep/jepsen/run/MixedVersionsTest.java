@@ -303,7 +303,7 @@ final class MixedVersionsTest {
 
     private void sharePrefix() {
         Peer.Builder peer = Peer.newBuilder().setSite("b").addEndpoints(HOST + ":" + clientPorts.get(1));
-        var unused = SharesGrpc.newBlockingStub(((KvNode) nodes[0]).channel())
+        SharesGrpc.newBlockingStub(((KvNode) nodes[0]).channel())
                 .change(ChangeShareRequest.newBuilder()
                         .setPrefix(ByteString.copyFromUtf8("carts/"))
                         .setJoin(Join.newBuilder().setSite("a").addPeers(peer))

@@ -170,7 +170,7 @@ final class UpgradeTest {
         assertThat(cluster.stop(List.of(node)).messages()).isEmpty();
         cluster.setServer(node, released);
         try {
-            var unused = cluster.start(List.of(node));
+            cluster.start(List.of(node));
             cluster.allowExit(List.of(node));
             long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (cluster.isAlive(node) && System.nanoTime() - deadline < 0) {

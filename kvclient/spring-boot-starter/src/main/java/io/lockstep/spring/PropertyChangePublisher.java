@@ -37,7 +37,7 @@ final class PropertyChangePublisher implements ApplicationListener<ApplicationCo
             return; // the event is from a child context, such as that of the management port
         }
         if (event instanceof ContextRefreshedEvent) {
-            var unused = replica.onChange(this::changed);
+            replica.onChange(this::changed);
             publish();
         } else if (event instanceof ContextClosedEvent) {
             replica.close();

@@ -30,7 +30,7 @@ record LinkChangeWaiter(List<RestartableNode> members, Supplier<LinkFaults> faul
 
     /** Lets the nodes apply the writes so far, so that a node that is cut off next has them. */
     void catchUp() {
-        var unused = await(this::servesIfItCan, CATCH_UP_TIMEOUT);
+        await(this::servesIfItCan, CATCH_UP_TIMEOUT);
     }
 
     /** Returns once the majority serves and has caught up, and the others know that they have no leader. */
@@ -73,7 +73,7 @@ record LinkChangeWaiter(List<RestartableNode> members, Supplier<LinkFaults> faul
             return true;
         }
         try {
-            var unused = AuthGrpc.newBlockingStub(member.channel())
+            AuthGrpc.newBlockingStub(member.channel())
                     .withDeadlineAfter(ATTEMPT_SECONDS, TimeUnit.SECONDS)
                     .authStatus(AuthStatusRequest.getDefaultInstance());
             return true;

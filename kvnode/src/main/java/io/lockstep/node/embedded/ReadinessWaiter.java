@@ -70,7 +70,7 @@ final class ReadinessWaiter {
 
     private @Nullable String ask(List<Integer> nodes, long deadlineNanos) {
         try {
-            var unused = stub(nodes.get(0), deadlineNanos)
+            stub(nodes.get(0), deadlineNanos)
                     .deleteRange(DeleteRangeRequest.newBuilder().setKey(NO_KEY).build());
         } catch (StatusRuntimeException e) {
             if (!isReadyAnyway(e)) {
@@ -79,7 +79,7 @@ final class ReadinessWaiter {
         }
         for (int node : nodes) {
             try {
-                var unused = stub(node, deadlineNanos)
+                stub(node, deadlineNanos)
                         .range(RangeRequest.newBuilder().setKey(NO_KEY).build());
             } catch (StatusRuntimeException e) {
                 if (!isReadyAnyway(e)) {

@@ -145,7 +145,7 @@ final class DiskRollbackDetector implements HandshakeVerifier {
         for (PeerMember peer : context.view().members().members()) {
             long id = peer.memberId();
             if (transport.isUsable(id) && !now.equals(sent.put(id, now))) {
-                var unused = transport
+                transport
                         .calls()
                         .call(id, KIND, now.toByteString(), context.config().electionTimeout())
                         .whenComplete((answer, failure) -> {

@@ -67,15 +67,15 @@ final class Failover implements AutoCloseable {
 
     void start() {
         transport.onDisconnected(peer -> probe(peer, contact(), MAX_PROBES));
-        var unused = runAt(silence.dueNanos(), this::checkSilence);
+        runAt(silence.dueNanos(), this::checkSilence);
     }
 
     private void probe(PeerMember peer, Contact last, int probesLeft) {
         if (probesLeft == 0 || !last.equals(contact()) || peer.memberId() != leaderId(last)) {
             return;
         }
-        var unused = transport.hasCrashed(peer).thenAccept(hasCrashed -> {
-            var unusedToo = hasCrashed
+        transport.hasCrashed(peer).thenAccept(hasCrashed -> {
+            hasCrashed
                     ? runAt(System.nanoTime(), () -> onLost(peer, last, "refuses connections"))
                     : runAt(System.nanoTime() + PROBE_PAUSE_NANOS, () -> probe(peer, last, probesLeft - 1));
         });
@@ -88,7 +88,7 @@ final class Failover implements AutoCloseable {
         long silentNanos = Math.min(System.nanoTime() - last.heardNanos(), transport.silentNanos(leaderId));
         long extensionNanos = Math.max(transport.cpu().extensionNanos(leaderId), transport.followerExtensionNanos());
         boolean isSilent = silence.check(silentNanos, extensionNanos, System.nanoTime());
-        var unused = runAt(silence.dueNanos(), this::checkSilence);
+        runAt(silence.dueNanos(), this::checkSilence);
         if (isSilent && !transport.cpu().delaysCommits(leaderId)) {
             view.members()
                     .find(leaderId)

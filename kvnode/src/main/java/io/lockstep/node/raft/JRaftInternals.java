@@ -79,7 +79,7 @@ final class JRaftInternals {
     /** Refuses the start if a member is missing, or has another type. */
     static void check() throws RaftStartException {
         try {
-            var unused = get();
+            get();
         } catch (IllegalStateException e) {
             throw new RaftStartException(String.valueOf(e.getMessage()), e);
         }

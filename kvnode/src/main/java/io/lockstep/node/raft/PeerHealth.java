@@ -52,7 +52,7 @@ final class PeerHealth {
         Map<Long, Boolean> latest = answers;
         for (long member : others) {
             if (asked.add(member)) {
-                var unused = messenger
+                messenger
                         .call(member, KIND, ByteString.EMPTY, timeout)
                         .whenComplete((answer, failure) -> {
                             // A release before 0.3.0 has no handler. It responds, so it counts as healthy.

@@ -88,7 +88,7 @@ final class ReadIndex {
             if (memberId == known.leaderId()) {
                 round.answered(known.term());
             } else {
-                var unused = messenger
+                messenger
                         .call(memberId, KIND, ByteString.EMPTY, timeout)
                         .whenComplete((answer, failure) -> round.answered(failure == null ? termIn(answer) : 0));
             }

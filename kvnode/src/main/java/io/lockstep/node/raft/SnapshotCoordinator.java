@@ -179,7 +179,7 @@ public final class SnapshotCoordinator {
     }
 
     private void saveSoon() {
-        var unused = save().whenComplete((done, error) -> trigger.finished());
+        save().whenComplete((done, error) -> trigger.finished());
     }
 
     /** Writes the files of a snapshot for JRaft. Called by the apply thread; finishes in the background. */

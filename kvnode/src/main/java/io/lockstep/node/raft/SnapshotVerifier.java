@@ -61,7 +61,7 @@ final class SnapshotVerifier implements VerifyingSnapshotStorage.Contents {
         } catch (IOException e) {
             LOG.warn("the snapshot {} can't be verified: {}", snapshot, e.getMessage());
             context.state().verify();
-            var unused = save.get();
+            save.get();
         }
     }
 }

@@ -65,12 +65,12 @@ final class WatchdogScheduler implements AutoCloseable {
 
     void start() {
         Runnable check = DaemonThreads.loggingFailure(LOG, "a check of replication failed", this::checkReplication);
-        var unused = timer.scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
         Runnable tick = DaemonThreads.loggingFailure(LOG, "a check for a stall failed", this::tick);
-        var unusedToo = stallTimer.scheduleWithFixedDelay(tick, 0, ProgressMonitor.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        stallTimer.scheduleWithFixedDelay(tick, 0, ProgressMonitor.TICK_MILLIS, TimeUnit.MILLISECONDS);
         Runnable sync = DaemonThreads.loggingFailure(
                 LOG, "the log's watermark file was not synced", new StartupLogReplay(context)::syncSoon);
-        var unusedAsWell = stallTimer.scheduleWithFixedDelay(sync, 1, StartupLogReplay.SYNC_SECONDS, TimeUnit.SECONDS);
+        stallTimer.scheduleWithFixedDelay(sync, 1, StartupLogReplay.SYNC_SECONDS, TimeUnit.SECONDS);
     }
 
     private void tick() {
@@ -101,7 +101,7 @@ final class WatchdogScheduler implements AutoCloseable {
                     "replication to member {} died; leadership goes to {}",
                     Long.toHexString(handOver.stuckMemberId()),
                     Long.toHexString(handOver.toMemberId()));
-            var unused = membership.transferLeadership(handOver.toMemberId());
+            membership.transferLeadership(handOver.toMemberId());
         } else if (verdict instanceof Verdict.Stop stop) {
             context.lifecycle()
                     .onFatal("replication to member " + Long.toHexString(stop.stuckMemberId()) + " died", null);

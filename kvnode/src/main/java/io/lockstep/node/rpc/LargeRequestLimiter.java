@@ -35,7 +35,7 @@ public final class LargeRequestLimiter {
             return CompletableFuture.failedFuture(budget.refuse(call.clientId()));
         }
         CompletableFuture<R> result = CompletableFuture.completedFuture(work).thenCompose(Supplier::get);
-        var unused = result.whenComplete((answer, failure) -> memory.release());
+        result.whenComplete((answer, failure) -> memory.release());
         return result;
     }
 }

@@ -143,7 +143,7 @@ public final class SharedPrefixWaiters implements AutoCloseable {
             waiters.put(waiter, permit);
             counts[kind]++;
         }
-        var unused = waiter.over.whenComplete((done, cancelled) -> remove(waiter));
+        waiter.over.whenComplete((done, cancelled) -> remove(waiter));
         return waiter.over;
     }
 

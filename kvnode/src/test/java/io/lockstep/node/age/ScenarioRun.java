@@ -70,7 +70,7 @@ final class ScenarioRun implements AutoCloseable {
     }
 
     private void connect() {
-        var unused = client().revision();
+        client().revision();
         if (scenario.load() == Load.KUBERNETES) {
             client().watch();
         }

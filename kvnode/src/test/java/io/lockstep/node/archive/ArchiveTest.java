@@ -231,7 +231,7 @@ final class ArchiveTest {
         for (int i = 0; i < 4; i++) {
             long revision = put(node, "k", "v" + i);
             times.add(now());
-            var unused = KVGrpc.newBlockingStub(node.channel())
+            KVGrpc.newBlockingStub(node.channel())
                     .compact(
                             CompactionRequest.newBuilder().setRevision(revision).build());
         }
@@ -387,7 +387,7 @@ final class ArchiveTest {
     @Test
     void lease_expiredLongAgo_stillHasItsKeyInTheReplay() throws IOException {
         KvNode node = startAndAwaitBase("a");
-        var unused = LeaseGrpc.newBlockingStub(node.channel())
+        LeaseGrpc.newBlockingStub(node.channel())
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(5).build());
         var ignored = KVGrpc.newBlockingStub(node.channel()).put(putRequest("k", "", 7));
         long alive = now();
@@ -402,7 +402,7 @@ final class ArchiveTest {
         limits = NodeLimits.DEFAULT.withMaxRequestBytes(16 << 20);
         KvNode node = startAndAwaitBase("a");
         put(node, "k", "v".repeat(10 << 20));
-        var unused = AuthGrpc.newBlockingStub(node.channel())
+        AuthGrpc.newBlockingStub(node.channel())
                 .userAdd(AuthUserAddRequest.newBuilder()
                         .setName("ada")
                         .setPassword("secret")

@@ -106,7 +106,7 @@ class FollowedEtcdTest {
             try {
                 SitesGrpc.SitesBlockingStub sites =
                         SitesGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
-                var unused = sites.follow(FollowSiteRequest.newBuilder()
+                sites.follow(FollowSiteRequest.newBuilder()
                         .addEndpoints(source.endpoint())
                         .build());
                 write(etcd, 500);

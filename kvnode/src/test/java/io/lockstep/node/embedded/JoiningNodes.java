@@ -115,7 +115,7 @@ final class JoiningNodes implements AutoCloseable {
     }
 
     static void remove(Channel channel, long id) {
-        var unused = members(channel)
+        members(channel)
                 .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
     }
 

@@ -108,7 +108,7 @@ class LeaderElectionOverJsonTest {
                 .build();
         CompletableFuture<HttpResponse<Stream<String>>> stream =
                 HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofLines());
-        var unused = stream.thenAcceptAsync(answer -> answer.body().forEach(lines::add));
+        stream.thenAcceptAsync(answer -> answer.body().forEach(lines::add));
         await().atMost(TIMEOUT).until(() -> lines.stream().anyMatch(line -> line.contains("\"created\":true")));
         return lines;
     }

@@ -59,7 +59,7 @@ class LeaseTest {
     }
 
     private static void attach(int node, String key, long lease) {
-        var unused = Calls.kv(cluster.channel(node)).put(putRequest(key, "", lease));
+        Calls.kv(cluster.channel(node)).put(putRequest(key, "", lease));
     }
 
     private static LeaseTimeToLiveResponse timeToLive(int node, long lease) {
@@ -113,7 +113,7 @@ class LeaseTest {
             long lease = grant(round % 3, 60).getID();
             try (KeepAliveStream stream = KeepAliveStream.open(cluster.channel((round + 1) % 3))) {
                 assertThat(stream.once(lease).getTTL()).isEqualTo(60);
-                var unused = leases(round % 3)
+                leases(round % 3)
                         .leaseRevoke(
                                 LeaseRevokeRequest.newBuilder().setID(lease).build());
                 assertThat(stream.once(lease).getTTL()).isZero();

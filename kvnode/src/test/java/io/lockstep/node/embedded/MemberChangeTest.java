@@ -150,7 +150,7 @@ class MemberChangeTest {
 
         int follower = after(leader);
         await().atMost(JoiningNodes.TIMEOUT).ignoreExceptions().until(() -> {
-            var unused = JoiningNodes.members(cluster.channel(follower)).memberPromote(promote);
+            JoiningNodes.members(cluster.channel(follower)).memberPromote(promote);
             return true;
         });
         joiningNodes.awaitSettled(leader);
@@ -213,7 +213,7 @@ class MemberChangeTest {
                         .memberUpdate(update.addPeerURLs("http://127.0.0.1:19").build()),
                 "FAILED_PRECONDITION: lockstep: the peer address of a member that has started is its identity:"
                         + " add a member under the new address, then remove this one");
-        var unused = JoiningNodes.members(channel)
+        JoiningNodes.members(channel)
                 .memberUpdate(update.clearPeerURLs()
                         .addPeerURLs(members.get(0).getPeerURLs(0))
                         .build());
@@ -365,7 +365,7 @@ class MemberChangeTest {
         learner.close();
         KvNode promoted = joiningNodes.start("n4");
         await().atMost(JoiningNodes.TIMEOUT).ignoreExceptions().until(() -> {
-            var unused = JoiningNodes.members(channel)
+            JoiningNodes.members(channel)
                     .memberPromote(MemberPromoteRequest.newBuilder()
                             .setID(added.getID())
                             .build());

@@ -73,7 +73,7 @@ class RecipesTest {
     }
 
     private static void revoke(long lease) {
-        var unused = LeaseGrpc.newBlockingStub(cluster.channel(0))
+        LeaseGrpc.newBlockingStub(cluster.channel(0))
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
@@ -164,7 +164,7 @@ class RecipesTest {
     void candidateWhoseLeaseEnds_isNotToldThatItLeads() throws Exception {
         long first = grant();
         long second = grant();
-        var unused = done(campaign(0, "ends", first));
+        done(campaign(0, "ends", first));
         ListenableFuture<CampaignResponse> waiting = campaign(1, "ends", second);
         await().atMost(TIMEOUT).until(() -> keysBelow("ends") == 2);
         revoke(second);
@@ -183,7 +183,7 @@ class RecipesTest {
             await().atMost(TIMEOUT).until(() -> keysBelow("turns") == queued);
         }
         for (int i = 0; i < 9; i++) {
-            var unused = done(waiting.get(i));
+            done(waiting.get(i));
             assertThat(waiting.subList(i + 1, 9)).noneMatch(ListenableFuture::isDone);
             revoke(leases.get(i));
         }
@@ -193,7 +193,7 @@ class RecipesTest {
     void caller_thatIsGone_leavesTheQueue() throws Exception {
         long first = grant();
         long second = grant();
-        var unused = done(lock(0, "leaves", first));
+        done(lock(0, "leaves", first));
         ListenableFuture<LockResponse> waiting = lock(1, "leaves", second);
         await().atMost(TIMEOUT).until(() -> keysBelow("leaves") == 2);
         waiting.cancel(true);
@@ -206,7 +206,7 @@ class RecipesTest {
         long lease = LeaseGrpc.newBlockingStub(cluster.channel(0))
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3600).build())
                 .getID();
-        var unused = done(lock(0, "retried", grant()));
+        done(lock(0, "retried", grant()));
         ListenableFuture<LockResponse> waiting = lock(follower, "retried", lease);
         RangeRequest place = getRequest("retried/" + Long.toHexString(lease));
         await().atMost(TIMEOUT)
@@ -230,7 +230,7 @@ class RecipesTest {
         long first = grant();
         long second = grant();
         long third = grant();
-        var unused = done(lock(0, "again", first));
+        done(lock(0, "again", first));
         ListenableFuture<LockResponse> abandoned = lock(1, "again", second);
         await().atMost(TIMEOUT).until(() -> keysBelow("again") == 2);
         ListenableFuture<LockResponse> behind = lock(0, "again", third);
@@ -248,7 +248,7 @@ class RecipesTest {
     @Test
     void call_thatIsGone_leavesTheLockToWhoHeldItUnderTheSameLease() throws Exception {
         long lease = grant();
-        var unused = done(lock(0, "held", lease));
+        done(lock(0, "held", lease));
         long before = revision();
         for (int i = 0; i < 50; i++) {
             ListenableFuture<LockResponse> late = lock(1, "held", lease);
@@ -267,7 +267,7 @@ class RecipesTest {
     void proclaim_withoutItsLease_endsWithItAllTheSame() throws Exception {
         long lease = grant();
         CampaignResponse won = done(campaign(0, "proclaims", lease));
-        var unused = done(ElectionGrpc.newFutureStub(cluster.channel(0))
+        done(ElectionGrpc.newFutureStub(cluster.channel(0))
                 .proclaim(ProclaimRequest.newBuilder()
                         .setLeader(won.getLeader().toBuilder().clearLease())
                         .setValue(bytes("v"))

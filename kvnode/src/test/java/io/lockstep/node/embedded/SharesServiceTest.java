@@ -303,7 +303,7 @@ class SharesServiceTest {
             long earlierMillis = System.currentTimeMillis();
             await().pollInterval(Duration.ofMillis(1)).until(() -> System.currentTimeMillis() > earlierMillis);
 
-            var unused = write.apply(Calls.kv(as("root", 0)));
+            write.apply(Calls.kv(as("root", 0)));
 
             Page page = await().atMost(SiteCalls.TIMEOUT)
                     .until(() -> shares("root", 0).pull(next).getPage(), each -> each.getRowsCount() > 0);

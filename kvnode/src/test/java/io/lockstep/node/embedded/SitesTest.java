@@ -145,7 +145,7 @@ class SitesTest {
     }
 
     private static void putLeased(EmbeddedCluster site, String key, long lease) {
-        var unused = KVGrpc.newBlockingStub(site.channel(0)).put(putRequest(key, "", lease));
+        KVGrpc.newBlockingStub(site.channel(0)).put(putRequest(key, "", lease));
     }
 
     @Test
@@ -197,7 +197,7 @@ class SitesTest {
     void promotion_ofASiteThatItsSourceNeverHeardOf_endsTheWritesThere() {
         follow(b, a.endpoints(), false);
         awaitKnown(a, b); // it introduces itself again after a second
-        var unused = sites(a).register(RegisterSiteRequest.newBuilder()
+        sites(a).register(RegisterSiteRequest.newBuilder()
                 .setStandby(Site.newBuilder().setClusterId(site(b).getClusterId()))
                 .build());
         a.kill(0);

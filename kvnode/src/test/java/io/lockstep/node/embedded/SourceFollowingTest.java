@@ -109,7 +109,7 @@ class SourceFollowingTest {
     }
 
     private static void compact(EmbeddedCluster site, long revision) {
-        var unused = kv(site, site.awaitLeader())
+        kv(site, site.awaitLeader())
                 .compact(CompactionRequest.newBuilder().setRevision(revision).build());
     }
 

@@ -299,7 +299,7 @@ class SourceQuirksTest {
             for (int i = first; i < first + 100; i++) {
                 txn.addSuccess(RequestOp.newBuilder().setRequestPut(request(prefix + (100_000 + i), 0)));
             }
-            var unused = kv(a).txn(txn.build());
+            kv(a).txn(txn.build());
         }
     }
 
@@ -308,28 +308,28 @@ class SourceQuirksTest {
     }
 
     private void put(String key, long lease) {
-        var unused = kv(a).put(request(key, lease));
+        kv(a).put(request(key, lease));
     }
 
     private void delete(String key, String end) {
-        var unused = kv(a).deleteRange(DeleteRangeRequest.newBuilder()
+        kv(a).deleteRange(DeleteRangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setRangeEnd(ByteString.copyFromUtf8(end))
                 .build());
     }
 
     private void compact() {
-        var unused = kv(a).compact(
+        kv(a).compact(
                         CompactionRequest.newBuilder().setRevision(revision(a)).build());
     }
 
     private void grant(long id, long ttl) {
-        var unused = LeaseGrpc.newBlockingStub(a.channel(0))
+        LeaseGrpc.newBlockingStub(a.channel(0))
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build());
     }
 
     private static void revoke(EmbeddedCluster site, long id) {
-        var unused = LeaseGrpc.newBlockingStub(site.channel(0))
+        LeaseGrpc.newBlockingStub(site.channel(0))
                 .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class FastChecksumRaftOptionsTest {
     @Test
     void checksums_ofAnyLengthAndOffset_areThoseOfJRaft() throws Exception {
-        var unused = new FastChecksumRaftOptions().isEnableLogEntryChecksum();
+        new FastChecksumRaftOptions().isEnableLogEntryChecksum();
         Field ofJRaft = CrcUtil.class.getDeclaredField("CRC_64_THREAD_LOCAL");
         ofJRaft.setAccessible(true);
         assertThat(((ThreadLocal<?>) ofJRaft.get(null)).get()).isNotExactlyInstanceOf(CRC64.class);
@@ -28,7 +28,7 @@ class FastChecksumRaftOptionsTest {
 
     @Test
     void checksums_ofLargeArraysAskedAgain_belongToTheirOwnBytes() {
-        var unused = new FastChecksumRaftOptions().isEnableLogEntryChecksum();
+        new FastChecksumRaftOptions().isEnableLogEntryChecksum();
         SplittableRandom random = new SplittableRandom(1);
         byte[][] arrays = new byte[6][10_000];
         Stream.of(arrays).forEach(random::nextBytes);

@@ -122,7 +122,7 @@ class GroupSafetyTest {
                 }
                 beginAndEnd.countDown();
             };
-            var unused = leader.propose("long");
+            leader.propose("long");
             await().atMost(TestCluster.TIMEOUT).until(() -> beginAndEnd.getCount() < 2);
 
             leader.group.close();

@@ -100,7 +100,7 @@ class StalledMemberTest {
     void leader_whoseLogHangs_isReplacedAndRecovers() {
         Member stuck = cluster.leader();
         hungLogs.put(stuck, release);
-        var unused = stuck.propose("hangs");
+        stuck.propose("hangs");
         commitWithout(stuck);
         until(() -> Work.LOG.trouble.equals(stalls.get(stuck)));
         assertThat(stuck.group.leadership().isKnown()).isFalse();
@@ -111,7 +111,7 @@ class StalledMemberTest {
     void leader_whoseApplyThreadIsStuck_isReplacedAndNotElectedAgain() throws Exception {
         Member stuck = cluster.leader();
         stuck.state.onApply = value -> release.join();
-        var unused = stuck.propose("hangs");
+        stuck.propose("hangs");
         Member heir = commitWithout(stuck);
         until(() -> Work.APPLY.trouble.equals(stalls.get(stuck)));
         until(() -> stuck.group.heardLeadership().leaderId() == heir.id());
@@ -132,9 +132,9 @@ class StalledMemberTest {
     void leader_thatCannotHandOver_fallsSilent() {
         Member stuck = cluster.leader();
         stuck.state.onApply = value -> release.join();
-        var unused = stuck.propose("hangs");
+        stuck.propose("hangs");
         // JRaft refuses transfers until this change is applied.
-        var unusedToo = stuck.group.membership().change(MemberChange.ADD_LEARNER, new PeerAddress("127.0.0.1", 1, 0));
+        stuck.group.membership().change(MemberChange.ADD_LEARNER, new PeerAddress("127.0.0.1", 1, 0));
         commitWithout(stuck);
         assertRecovers(stuck);
     }

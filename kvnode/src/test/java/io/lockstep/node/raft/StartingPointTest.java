@@ -121,7 +121,7 @@ class StartingPointTest {
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(2));
                 flushed.set(true);
             };
-            var unused = member.group.snapshots().save();
+            member.group.snapshots().save();
             begun.await();
             member.stop();
             assertThat(flushed).isTrue();

@@ -106,7 +106,7 @@ class SharedPrefixWaitersTest {
     void waits_ofOneClient_leaveSpaceForOthers() {
         Wait wait = new Wait(Kind.PULL, shares -> false, 0, END_NANOS);
         for (int i = 0; i < 2_000; i++) {
-            var unused = waiters.await(wait, TestAdmission.GREEDY);
+            waiters.await(wait, TestAdmission.GREEDY);
         }
         assertThat(waiters.await(wait, TestAdmission.GREEDY)).isCompletedExceptionally();
         assertThat(waiters.await(wait, TestAdmission.MODEST)).isNotDone();

@@ -127,7 +127,7 @@ final class JobInputs {
         @Override
         public void send(WatchResponse.Builder answer, long revision, SharedEvents shared) {
             int count = shared.messages().size();
-            var unused = shared.encoded();
+            shared.encoded();
             events.complete(count);
         }
 

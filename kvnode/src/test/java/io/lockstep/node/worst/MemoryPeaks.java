@@ -62,7 +62,7 @@ final class MemoryPeaks {
         begin();
         ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
         try {
-            var unused = sampler.scheduleWithFixedDelay(this::sample, 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+            sampler.scheduleWithFixedDelay(this::sample, 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
             step.execute();
         } finally {
             sampler.shutdown();

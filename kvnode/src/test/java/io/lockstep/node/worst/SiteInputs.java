@@ -47,7 +47,7 @@ final class SiteInputs {
             member.measure(
                     "resync of " + tiny + " tiny keys, huge values and huge keys", () -> follow(standby, source));
             member.measure("follows the deletion of the tiny keys", () -> {
-                var unused = KVGrpc.newBlockingStub(source.channel)
+                KVGrpc.newBlockingStub(source.channel)
                         .deleteRange(Commands.command("delete_range { %s }", Commands.ALL)
                                 .getDeleteRange());
                 awaitEqual(standby, source.channel);

@@ -45,7 +45,7 @@ final class SampleData {
     static void tick(Channel member) {
         PutRequest put = PutOptions.DEFAULT.toRequest(
                 ByteString.copyFromUtf8("clock"), ByteString.copyFromUtf8(TIME.format(LocalTime.now())));
-        var unused = KVGrpc.newFutureStub(member)
+        KVGrpc.newFutureStub(member)
                 .withDeadlineAfter(2, TimeUnit.SECONDS)
                 .put(put);
     }

@@ -55,7 +55,7 @@ public final class BlockingCallAdapter {
      */
     public static void awaitRelease(CompletableFuture<?> done) {
         try {
-            var unused = done.get(EventLoop.isCurrentThread() ? 0 : RELEASE_SECONDS, TimeUnit.SECONDS);
+            done.get(EventLoop.isCurrentThread() ? 0 : RELEASE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException endsWithItsLease) {
             // Ignore the failure: the key or lease is no longer renewed, so it will expire.
         } catch (InterruptedException interrupted) {

@@ -286,7 +286,7 @@ public final class EndpointBalancer {
     void attemptAfter(long delayNanos, RetryingCall<?, ?> call) {
         waiting.add(call);
         try {
-            var unused = eventLoop.group().schedule(() -> attempt(call), delayNanos, TimeUnit.NANOSECONDS);
+            eventLoop.group().schedule(() -> attempt(call), delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException ended) {
             attempt(call);
         }
@@ -319,7 +319,7 @@ public final class EndpointBalancer {
 
     /** Restarts a stream after a pause. If a user's interceptor throws, it pauses and tries again. */
     public void restart(Runnable begin) {
-        var unused = schedule(PAUSE_NANOS, () -> {
+        schedule(PAUSE_NANOS, () -> {
             try {
                 begin.run();
             } catch (RuntimeException mistake) {
@@ -348,8 +348,7 @@ public final class EndpointBalancer {
         if (user == null || user.token() != null) {
             then.accept(Status.OK);
         } else {
-            var unused =
-                    user.obtain(channel.channel(), new Metadata()).whenComplete((status, never) -> then.accept(status));
+            user.obtain(channel.channel(), new Metadata()).whenComplete((status, never) -> then.accept(status));
         }
     }
 

@@ -35,7 +35,7 @@ public final class Futures {
         first.thenCompose(answer -> answer.map(CompletableFuture::completedFuture)
                         .orElseGet(() -> {
                             CompletableFuture<A> second = other.get();
-                            var unused = cancelling(second, result);
+                            cancelling(second, result);
                             return second;
                         }))
                 .whenComplete((answer, failure) -> {

@@ -34,7 +34,7 @@ final class LatencyProbe {
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .withStreamTracerFactory(sentTracer);
-        var unused = call(() -> channel.channel().newCall(KVGrpc.getRangeMethod(), options), new Metadata(), REQUEST)
+        call(() -> channel.channel().newCall(KVGrpc.getRangeMethod(), options), new Metadata(), REQUEST)
                 .thenAccept(reply -> measured(channel, sentTracer, reply));
     }
 

@@ -30,7 +30,7 @@ record ReconnectTimer(ManagedChannel channel, ScheduledExecutorService timer, Bo
 
     private void retryLater() {
         try {
-            var unused = timer.schedule(this::retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            timer.schedule(this::retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException clientIsClosed) {
             // The client is closed, so it needs no connection.
         }

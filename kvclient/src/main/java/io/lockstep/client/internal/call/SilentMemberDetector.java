@@ -28,7 +28,7 @@ final class SilentMemberDetector {
         attempts.add(attempt);
         if (!polling) {
             polling = true;
-            var unused = balancer.schedule(SilenceRule.MIN_SILENCE_NANOS, this::poll);
+            balancer.schedule(SilenceRule.MIN_SILENCE_NANOS, this::poll);
         }
     }
 
@@ -47,7 +47,7 @@ final class SilentMemberDetector {
     private void poll() {
         SilenceRule.Decision<EndpointChannel> decision = decide();
         for (EndpointChannel channel : decision.checks()) {
-            var unused = StreamHealthCheck.send(channel).thenAccept(status -> checkEnded(channel, status));
+            StreamHealthCheck.send(channel).thenAccept(status -> checkEnded(channel, status));
         }
         for (var move : decision.moves().entrySet()) {
             balancer.leave(move.getKey(), move.getValue());
@@ -67,7 +67,7 @@ final class SilentMemberDetector {
         SilenceRule.Decision<EndpointChannel> decision = rule.poll(waiting, nowNanos);
         polling = !attempts.isEmpty();
         if (polling) {
-            var unused = balancer.schedule(decision.pauseNanos(), this::poll);
+            balancer.schedule(decision.pauseNanos(), this::poll);
         }
         return decision;
     }

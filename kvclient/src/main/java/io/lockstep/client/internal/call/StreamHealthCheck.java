@@ -89,14 +89,14 @@ public final class StreamHealthCheck {
     }
 
     private void beatLater() {
-        var unused = balancer.schedule(PERIOD_NANOS, this::beat);
+        balancer.schedule(PERIOD_NANOS, this::beat);
     }
 
     private void beat() {
         if (!needsCheck()) {
             return;
         }
-        var unused = send(channel).thenAccept(status -> {
+        send(channel).thenAccept(status -> {
             beatLater();
             abandoned(status).forEach(Runnable::run);
         });

@@ -92,7 +92,7 @@ public final class AutoMergeResolver<V> {
             if (succeeded) {
                 schedule.closed(key, System.nanoTime());
             } else {
-                var unused = schedule.failed(key, false, System.nanoTime());
+                schedule.failed(key, false, System.nanoTime());
             }
         });
     }

@@ -58,7 +58,7 @@ public record ConflictCalls(RpcCaller caller, KeyspaceBackend backend) {
 
     private void readFrom(ConflictsRequest request, PageWork work, CompletableFuture<Boolean> all) {
         var call = caller.read(SharesGrpc.getConflictsMethod(), request);
-        var unused = Futures.cancelling(call, all);
+        Futures.cancelling(call, all);
         call.thenCompose(page -> work.apply(shown(page.getConflictsList())).thenApply(done -> page))
                 .thenAccept(page -> {
                     backend.observeRevision(page.getHeader().getRevision());

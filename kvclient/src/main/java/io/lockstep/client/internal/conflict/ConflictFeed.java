@@ -94,8 +94,7 @@ public final class ConflictFeed implements Registration {
         }
         CompletableFuture<Void> pause = new CompletableFuture<>();
         Runnable end = () -> pause.complete(null);
-        var unused =
-                calls.caller().balancer().schedule(refusal ? REFUSED_PAUSE_NANOS : EndpointBalancer.PAUSE_NANOS, end);
+        calls.caller().balancer().schedule(refusal ? REFUSED_PAUSE_NANOS : EndpointBalancer.PAUSE_NANOS, end);
         try {
             await(pause);
         } catch (CancellationException closed) {

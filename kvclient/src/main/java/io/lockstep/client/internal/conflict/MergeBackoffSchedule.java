@@ -63,7 +63,7 @@ final class MergeBackoffSchedule {
 
     /** Records that the key has no conflict any more. */
     void closed(ByteString key, long nowNanos) {
-        var unused = remember(key, false, nowNanos);
+        remember(key, false, nowNanos);
     }
 
     /**

@@ -143,7 +143,7 @@ public final class KeyHistoryReader {
     /** The revision may have been skipped. As a minimum, it would then be refused as a lost site's. */
     private boolean isReadable(long revision) {
         try {
-            var unused = BlockingCallAdapter.await(() -> backend.range(RangeRequest.newBuilder()
+            BlockingCallAdapter.await(() -> backend.range(RangeRequest.newBuilder()
                     .setKey(keys.key())
                     .setCountOnly(true)
                     .setRevision(revision)

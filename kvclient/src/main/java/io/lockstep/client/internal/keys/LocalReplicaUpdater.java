@@ -90,7 +90,7 @@ public final class LocalReplicaUpdater implements AutoCloseable {
     /** Returns at once, and repeats the first load until it succeeds. */
     public LocalReplicaUpdater startInBackground() {
         ready.complete(this);
-        var unused = start();
+        start();
         return this;
     }
 
@@ -200,7 +200,7 @@ public final class LocalReplicaUpdater implements AutoCloseable {
     }
 
     private void loadLater() {
-        var unused = caller.balancer().schedule(PERIOD_NANOS, () -> {
+        caller.balancer().schedule(PERIOD_NANOS, () -> {
             if (!isClosed()) {
                 load();
             }
@@ -236,7 +236,7 @@ public final class LocalReplicaUpdater implements AutoCloseable {
     }
 
     private void proveLater() {
-        var unused = caller.balancer().schedule(PERIOD_NANOS, this::prove);
+        caller.balancer().schedule(PERIOD_NANOS, this::prove);
     }
 
     /** Starts the next proof of the copy's age. Runs on the event loop. */

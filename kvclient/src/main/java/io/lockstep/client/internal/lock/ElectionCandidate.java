@@ -107,7 +107,7 @@ public final class ElectionCandidate {
     private void won(CompletableFuture<Void> of, LockQueueEntry won) {
         saw.accept(won.seen().revision());
         if (!announce(of, won)) {
-            var unused = won.leave();
+            won.leave();
             return;
         }
         won.lost().thenRun(() -> {
@@ -151,7 +151,7 @@ public final class ElectionCandidate {
             RuntimeException report = new IllegalStateException(text + failure.getMessage(), failure);
             caller.listenerExecutor().execute(() -> WatchEventDispatcher.report(report));
         }
-        var unused = caller.balancer().schedule(REFUSED_PAUSE_NANOS, () -> campaign(of));
+        caller.balancer().schedule(REFUSED_PAUSE_NANOS, () -> campaign(of));
     }
 
     private synchronized boolean isNewFailure(CompletableFuture<Void> of, Throwable failure) {

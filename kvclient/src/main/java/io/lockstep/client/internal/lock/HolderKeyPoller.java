@@ -47,7 +47,7 @@ final class HolderKeyPoller {
     }
 
     private void checkLater() {
-        var unused = caller.balancer().schedule(Math.min(MAX_PAUSE_NANOS, lease.renewalNanos()), () -> {
+        caller.balancer().schedule(Math.min(MAX_PAUSE_NANOS, lease.renewalNanos()), () -> {
             List<LockQueueEntry> all = nextRound();
             if (!all.isEmpty()) {
                 check(all, 0);

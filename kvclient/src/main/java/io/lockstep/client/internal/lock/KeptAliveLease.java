@@ -82,7 +82,7 @@ public final class KeptAliveLease {
                 lease.lastSeen = LastSeenClusterRevision.of(granted.getHeader());
                 keepAliveLoop.keep(lease);
                 if (!operation.result().complete(lease)) {
-                    var unused = lease.revoke();
+                    lease.revoke();
                 }
             } else if (!(failure instanceof UnknownOutcome unknown)) {
                 operation.result().completeExceptionally(failure);

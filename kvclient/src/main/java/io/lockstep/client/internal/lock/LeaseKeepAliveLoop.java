@@ -92,7 +92,7 @@ public final class LeaseKeepAliveLoop {
     }
 
     private void tickLater() {
-        var unused = balancer.schedule(TICK_NANOS, this::tick);
+        balancer.schedule(TICK_NANOS, this::tick);
     }
 
     private void tick() {

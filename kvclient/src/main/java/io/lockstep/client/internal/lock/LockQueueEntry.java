@@ -187,7 +187,7 @@ public final class LockQueueEntry {
     void keyIsGone() {
         if (!left) {
             deleted = true;
-            var unused = leave(); // or it blocks the deletion of the owner's next key
+            leave(); // or it blocks the deletion of the owner's next key
             loss.fire();
         }
     }
@@ -273,7 +273,7 @@ public final class LockQueueEntry {
     private void announce(AcquireRule.QueueState queueState) {
         List<Op> announcement = rule.opsOnAcquire(key());
         if (queueState.revision() > created && !announcement.isEmpty()) {
-            var unused = steps.run(Txn.when(held()).then(announcement.toArray(Op[]::new)), lease::isAlive);
+            steps.run(Txn.when(held()).then(announcement.toArray(Op[]::new)), lease::isAlive);
         }
     }
 
@@ -335,7 +335,7 @@ public final class LockQueueEntry {
         boolean needed = mayComeBack;
         mayComeBack = false;
         if (needed && lease.isAlive()) {
-            var unused = caller.balancer().schedule(LATE_NANOS, this::sweep);
+            caller.balancer().schedule(LATE_NANOS, this::sweep);
         }
     }
 
@@ -343,7 +343,7 @@ public final class LockQueueEntry {
         if (own.tombstone() == null) {
             lease.waiters().enter(this).thenRun(this::leave);
         } else {
-            var unused = steps.run(Txn.of(Op.delete(own.tombstone())), lease::isAlive);
+            steps.run(Txn.of(Op.delete(own.tombstone())), lease::isAlive);
         }
     }
 }

@@ -99,7 +99,7 @@ public final class ManagedLease {
         if (before != null) {
             before.lose(); // first, so that a late renewal can't revive it
             // The cluster may still have the old lease, even with a full TTL after a restart. Its keys block others.
-            var unused = new LeaseCalls(caller).revoke(before.id());
+            new LeaseCalls(caller).revoke(before.id());
         }
     }
 }

@@ -75,7 +75,7 @@ public record ManagedLockAcquisition(RpcCaller caller, ManagedLease leases, Byte
                 if (entry == null) {
                     failed(failure, !lease.isAlive());
                 } else if (!entry.isHeld() || !operation.result().complete(entry.guard())) {
-                    var unused = entry.leave();
+                    entry.leave();
                     caller.balancer().restart(this::next);
                 }
             });

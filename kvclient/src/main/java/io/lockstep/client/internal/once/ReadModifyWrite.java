@@ -152,7 +152,7 @@ public final class ReadModifyWrite<V> {
             calculate(SingleKeyResults.key(answer, 0), answer.getHeader().getRevision());
         } else {
             long pauseNanos = CasConflictBackoff.pauseNanos(conflicts, System.nanoTime() - attemptedNanos);
-            var unused = caller.balancer().schedule(pauseNanos, this::read);
+            caller.balancer().schedule(pauseNanos, this::read);
         }
     }
 

@@ -173,7 +173,7 @@ public final class DequeueCall {
         reads.run(ClaimedItem.readTxn(itemClaim), lease::isAlive).whenComplete((answer, failure) -> {
             if (answer == null) {
                 result.completeExceptionally(failure);
-                var unused = itemClaim.refund();
+                itemClaim.refund();
                 return;
             }
             Optional<ClaimedItem> claimed = ClaimedItem.of(itemClaim, answer);
@@ -181,7 +181,7 @@ public final class DequeueCall {
                 // The claim is gone: the lease has ended, or somebody has deleted the claim or the item.
                 itemClaim.release().whenComplete((released, over) -> look());
             } else if (!result.complete(claimed)) {
-                var unused = itemClaim.refund();
+                itemClaim.refund();
             }
         });
     }
@@ -199,7 +199,7 @@ public final class DequeueCall {
             if (lock != null) {
                 first = lock;
                 result.whenComplete((item, over) -> {
-                    var unused = lock.leave();
+                    lock.leave();
                 });
                 operation.after(leftNanos(), () -> result.complete(Optional.empty()));
                 look();

@@ -125,7 +125,7 @@ final class WorkerThread {
     }
 
     private synchronized boolean continues() {
-        var unused = Thread.interrupted();
+        Thread.interrupted();
         current = null;
         return !retired;
     }
@@ -175,7 +175,7 @@ final class WorkerThread {
     }
 
     private synchronized boolean begin(ClaimedItem item, boolean handles) {
-        var unused = Thread.interrupted();
+        Thread.interrupted();
         if (retired || !item.itemClaim().lease().isAlive()) {
             return false;
         }
@@ -200,7 +200,7 @@ final class WorkerThread {
      * Ends the handling, and returns whether the handler's result counts. It does not if the handler was interrupted.
      */
     private synchronized boolean end() {
-        var unused = Thread.interrupted();
+        Thread.interrupted();
         boolean wanted = handling;
         handling = false;
         return wanted;
@@ -208,6 +208,6 @@ final class WorkerThread {
 
     /** Waits for a copy of the future, so that an interrupt does not cancel the write of the item's outcome. */
     private static void await(CompletableFuture<?> settlement) {
-        var unused = BlockingCallAdapter.await(settlement::copy);
+        BlockingCallAdapter.await(settlement::copy);
     }
 }

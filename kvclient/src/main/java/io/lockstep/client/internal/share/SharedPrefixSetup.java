@@ -144,7 +144,7 @@ public final class SharedPrefixSetup {
         long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         LeaseGrantRequest grant =
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(PROBE_SECONDS).build();
-        var unused = BlockingCallAdapter.await(() -> here.caller().write(LeaseGrpc.getLeaseGrantMethod(), grant));
+        BlockingCallAdapter.await(() -> here.caller().write(LeaseGrpc.getLeaseGrantMethod(), grant));
         LeaseTimeToLiveRequest look =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).build();
         return BlockingCallAdapter.await(() -> there.localRead(LeaseGrpc.getLeaseTimeToLiveMethod(), look))

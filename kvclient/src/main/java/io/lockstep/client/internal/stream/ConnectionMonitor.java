@@ -48,7 +48,7 @@ public final class ConnectionMonitor {
 
     public synchronized Registration add(Consumer<ConnectionState> listener) {
         Registration added = listeners.add(listener, published);
-        var unused = state();
+        state();
         return added;
     }
 
@@ -62,17 +62,17 @@ public final class ConnectionMonitor {
         }
         if (known == null) {
             known = new CompletableFuture<>();
-            var unused = balancer.schedule(0, () -> round(balancer.channels()));
+            balancer.schedule(0, () -> round(balancer.channels()));
         }
         return known.copy();
     }
 
     private void round(List<EndpointChannel> channels) {
         long start = System.nanoTime();
-        var unused = ask(channels).thenAccept(result -> {
+        ask(channels).thenAccept(result -> {
             if (note(result.state())) {
                 long pause = PERIOD_NANOS - (System.nanoTime() - start);
-                var unusedTimer = balancer.schedule(Math.max(0, pause), () -> round(result.askNext()));
+                balancer.schedule(Math.max(0, pause), () -> round(result.askNext()));
             }
         });
     }
@@ -82,7 +82,7 @@ public final class ConnectionMonitor {
         CompletableFuture<Result> result = new CompletableFuture<>();
         List<ConnectionState> failed = new ArrayList<>();
         for (EndpointChannel channel : channels) {
-            var unused = LeaderProbe.send(balancer, channel).thenAccept(state -> {
+            LeaderProbe.send(balancer, channel).thenAccept(state -> {
                 if (state == ConnectionState.CONNECTED) {
                     result.complete(new Result(state, List.of(channel)));
                     return;

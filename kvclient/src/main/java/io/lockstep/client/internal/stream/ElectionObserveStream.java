@@ -66,7 +66,7 @@ public final class ElectionObserveStream implements AutoCloseable {
             if (status.isOk()) {
                 open(channel);
             } else {
-                var unused = inOrder(() -> recover(channel, status));
+                inOrder(() -> recover(channel, status));
             }
         });
     }
@@ -110,7 +110,7 @@ public final class ElectionObserveStream implements AutoCloseable {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         ended.complete(null);
-                        var unused = inOrder(() -> recover(channel, status));
+                        inOrder(() -> recover(channel, status));
                     }
                 },
                 new Metadata());

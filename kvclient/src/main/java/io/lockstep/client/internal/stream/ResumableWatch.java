@@ -156,7 +156,7 @@ public final class ResumableWatch implements AutoCloseable {
     public ResumableWatch awaitStart() {
         long nanos = EventLoop.isCurrentThread() ? 0 : TimeUnit.NANOSECONDS.convert(caller.timeout());
         try {
-            var unused = started.get(nanos, TimeUnit.NANOSECONDS);
+            started.get(nanos, TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException notStarted) {
             // The listener is notified of a refusal. After a timeout, the watch keeps trying.
         } catch (InterruptedException interrupted) {

@@ -54,7 +54,7 @@ final class WatchSubscription implements Flow.Subscription {
             started.awaitStart();
             subscribe();
         } else {
-            var unused = started.whenStarted()
+            started.whenStarted()
                     .whenComplete((same, failure) -> publisher.executor().execute(this::subscribe));
         }
     }

@@ -47,7 +47,7 @@ public final class ArchiveReader implements Closeable {
     /** Fails if an encryption key was given and can't decrypt this object. */
     public void tryKey(ObjectName object) throws IOException {
         if (archiveStore.hasKey()) {
-            var unused = archiveStore.get(object.toString());
+            archiveStore.get(object.toString());
         }
     }
 

@@ -74,7 +74,7 @@ public record ArchiveSource(
 
     /** Returns an entry; empty if the log does not have it. The data of Raft's own entries is empty. */
     Optional<ArchivedEntry> entry(long index) {
-        var unused = Thread.interrupted(); // a store's client may time its calls out by interrupts
+        Thread.interrupted(); // a store's client may time its calls out by interrupts
         return group.log()
                 .flatMap(log -> log.entry(index))
                 .map(entry -> ArchivedEntry.newBuilder()

@@ -98,7 +98,7 @@ final class SegmentCutter {
         }
         for (LeaderRun chain : archiveStore.hasKey() ? List.<LeaderRun>of() : tips.otherChains(run.clusterId())) {
             for (ObjectName tip : tips.of(chain)) {
-                var unused = read(tip, archiveStore); // fails if it is encrypted
+                read(tip, archiveStore); // fails if it is encrypted
             }
         }
         return begin(source, run, inherited == null ? RetentionClock.at(run.startedMillis(), window) : inherited);

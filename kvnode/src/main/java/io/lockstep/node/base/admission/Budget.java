@@ -85,7 +85,7 @@ public final class Budget {
         if (refused) {
             permit.granted.completeExceptionally(refuse(client));
         } else {
-            var unused = permit.granted.exceptionally(failure -> {
+            permit.granted.exceptionally(failure -> {
                 permit.release();
                 return permit;
             });

@@ -132,7 +132,7 @@ public final class EventLoops implements AutoCloseable {
             CompletableFuture<Void> poll = new CompletableFuture<>();
             polls.add(poll);
             loop.execute(() -> {
-                var unused = loop.schedule(() -> poll.complete(null), 1, TimeUnit.MILLISECONDS);
+                loop.schedule(() -> poll.complete(null), 1, TimeUnit.MILLISECONDS);
             });
         }
         return CompletableFuture.allOf(polls.toArray(CompletableFuture<?>[]::new));

@@ -90,7 +90,7 @@ public final class MemberLagMetrics {
 
     private void ask(long member) {
         reported.putIfAbsent(member, 0L);
-        var unused = question.ask(member, 0, NO_WAIT).thenAccept(index -> reported.merge(member, index, Math::max));
+        question.ask(member, 0, NO_WAIT).thenAccept(index -> reported.merge(member, index, Math::max));
     }
 
     /** Each other member's lag in log entries, by member id. Empty unless this node leads. */

@@ -30,7 +30,7 @@ public record NodeTls(NodeConfig config) {
      * data directory.
      */
     public void prepare() throws IOException {
-        var unused = protocols();
+        protocols();
         Optional<AutoCertificate> client = clientAuto();
         if (client.isPresent()) {
             generate(client.get(), listenAddresses().ofClientPort(), config.advertiseClientUrls());

@@ -41,7 +41,7 @@ final class JitCompilerPriority {
                     .start();
         }
         return () -> {
-            var unused = trouble.thenAccept(why -> LoggerFactory.getLogger(JitCompilerPriority.class)
+            trouble.thenAccept(why -> LoggerFactory.getLogger(JitCompilerPriority.class)
                     .info("Java's compiler keeps its priority, so the first calls may be slower: {}", why));
         };
     }

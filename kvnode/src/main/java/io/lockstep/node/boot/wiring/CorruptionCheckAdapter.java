@@ -126,7 +126,7 @@ final class CorruptionCheckAdapter implements CorruptionCheck.Cluster, AutoClose
     @Override
     public void notifyLeader() {
         // Catch up first. Until this member has caught up, the other members would compute their hashes in vain.
-        var unused = caughtUp().thenCompose(ready -> {
+        caughtUp().thenCompose(ready -> {
             long leader = replication.group.leadership().leaderId();
             return replication.group.messenger().call(leader, STARTED, ByteString.EMPTY, NOTIFY_TIMEOUT);
         });

@@ -27,7 +27,7 @@ final class DeduplicationExpiryTask {
         long upTo = expiry.due(state.deduplication(), nowNanos);
         if (upTo > 0 && replication.leads()) {
             // If this fails, the next expiry includes these writers.
-            var unused = replication.proposer.propose(
+            replication.proposer.propose(
                     Command.newBuilder().setByCluster(true).setForgetWriters(upTo), Deadlines.after(PROPOSAL_NANOS));
         }
     }

@@ -113,7 +113,7 @@ public final class Node implements AutoCloseable {
         if (!clients.caughtUp.isDone()) {
             LOG.info("member {} is catching up, and answers only probes until then", config.name());
         }
-        var unused = clients.caughtUp.thenRun(() -> logServing(storage, clients));
+        clients.caughtUp.thenRun(() -> logServing(storage, clients));
     }
 
     private void logServing(StorageStage storage, ClientPortStage clients) {

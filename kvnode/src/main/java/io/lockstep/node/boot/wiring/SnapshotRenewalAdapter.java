@@ -23,7 +23,7 @@ record SnapshotRenewalAdapter(ReplicatedState state, SnapshotCoordinator snapsho
         if (cause == EarlySnapshotTrigger.Cause.LONG_LOG) {
             snapshots.saveEarly();
         } else {
-            var unused = snapshots.renew();
+            snapshots.renew();
         }
     }
 }

@@ -40,7 +40,7 @@ final class TickScheduler implements AutoCloseable {
         all.forEach(TickScheduler::tick);
         long pauseMillis =
                 idleDetector.isIdle(System.nanoTime()) ? IDLE_TICK_MILLIS : stretched.applyAsLong(TICK_MILLIS);
-        var unused = thread.schedule(() -> tickAll(all, idleDetector, stretched), pauseMillis, TimeUnit.MILLISECONDS);
+        thread.schedule(() -> tickAll(all, idleDetector, stretched), pauseMillis, TimeUnit.MILLISECONDS);
     }
 
     private static void tick(TickListener one) {

@@ -38,7 +38,7 @@ public final class CpuPressure {
         if (percent() >= SHORT_PERCENT) {
             shortUntilNanos = nowNanos + HOLD_NANOS;
         }
-        var unused = loop.schedule(() -> probe(loop), next.dueNanos() - nowNanos, TimeUnit.NANOSECONDS);
+        loop.schedule(() -> probe(loop), next.dueNanos() - nowNanos, TimeUnit.NANOSECONDS);
     }
 
     int percent() {

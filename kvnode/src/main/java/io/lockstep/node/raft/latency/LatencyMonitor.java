@@ -116,7 +116,7 @@ public final class LatencyMonitor {
         if (memberId == config.me().memberId()) {
             pinRequested.set(true);
         } else {
-            var unused = messenger.call(memberId, PIN_KIND, ByteString.EMPTY, TIMEOUT);
+            messenger.call(memberId, PIN_KIND, ByteString.EMPTY, TIMEOUT);
         }
     }
 

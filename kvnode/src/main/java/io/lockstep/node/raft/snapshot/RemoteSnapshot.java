@@ -83,7 +83,7 @@ final class RemoteSnapshot implements SnapshotDownload.Source {
                 .setCount(SnapshotDownload.CHUNK_BYTES)
                 .build();
         RaftClientService client = options.getRaftClientService();
-        var unused = client.getFile(leader, request, SILENCE_MILLIS, new RpcResponseClosureAdapter<GetFileResponse>() {
+        client.getFile(leader, request, SILENCE_MILLIS, new RpcResponseClosureAdapter<GetFileResponse>() {
             @Override
             public void run(Status status) {
                 if (status.isOk()) {

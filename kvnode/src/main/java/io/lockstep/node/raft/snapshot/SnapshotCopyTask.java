@@ -28,7 +28,7 @@ final class SnapshotCopyTask extends SnapshotCopier {
 
     @Override
     public void start() {
-        var unused = ThreadPoolsFactory.runInThread(groupId, this::receive);
+        ThreadPoolsFactory.runInThread(groupId, this::receive);
     }
 
     private void receive() {

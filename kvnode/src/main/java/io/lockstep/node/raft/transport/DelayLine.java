@@ -69,7 +69,7 @@ final class DelayLine {
 
     private void wakeAfter(long nanos) {
         if (!scheduled) {
-            var unused = timer.schedule(this::wake, nanos, TimeUnit.NANOSECONDS);
+            timer.schedule(this::wake, nanos, TimeUnit.NANOSECONDS);
             scheduled = true;
         }
     }

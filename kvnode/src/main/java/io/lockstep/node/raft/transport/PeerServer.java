@@ -122,7 +122,7 @@ final class PeerServer implements AutoCloseable {
         call.request(1);
         StreamListener stream = new StreamListener(call);
         try {
-            var unused = timer.schedule(stream::endIfSilent, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+            timer.schedule(stream::endIfSilent, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         } catch (RejectedExecutionException stopping) {
             stream.end(Status.UNAVAILABLE.withDescription("the member stops"));
         }

@@ -392,7 +392,7 @@ public final class PeerTransport implements AutoCloseable {
         } finally {
             boolean isCalm = linksByMember.values().stream().allMatch(PeerLink::isComplete);
             long pauseMillis = isCalm ? CALM_TICK_MILLIS : cpu.stretched(TICK_MILLIS);
-            var unused = timer.schedule(this::tick, pauseMillis, TimeUnit.MILLISECONDS);
+            timer.schedule(this::tick, pauseMillis, TimeUnit.MILLISECONDS);
         }
     }
 

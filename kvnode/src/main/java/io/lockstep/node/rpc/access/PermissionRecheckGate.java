@@ -43,7 +43,7 @@ final class PermissionRecheckGate {
             return null;
         }
         CompletableFuture<?> open = barrier.awaitCluster(call.deadlineNanos());
-        var unused = open.whenComplete((there, failure) -> permit.release());
+        open.whenComplete((there, failure) -> permit.release());
         return open;
     }
 

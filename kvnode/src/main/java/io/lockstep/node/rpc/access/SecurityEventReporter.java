@@ -48,7 +48,7 @@ public final class SecurityEventReporter {
     private <Q extends Message, R> RpcDefinition observedUnary(UnaryRpc<Q, R> rpc) {
         UnaryRpc.Handler<Q, R> handler = (request, call) -> {
             CompletableFuture<R> answer = rpc.handle(request, call);
-            var unused = answer.whenComplete((response, failure) -> {
+            answer.whenComplete((response, failure) -> {
                 if (request instanceof AuthenticateRequest logIn) {
                     onLogIn(logIn.getName(), call, failure);
                 } else if (failure != null) {

@@ -112,7 +112,7 @@ public final class PasswordHasher implements AutoCloseable {
                         && bytes.length > 0
                         && bytes.length <= MAX_BYTES);
         long sinceNanos = System.nanoTime();
-        var unused = result.whenComplete((right, failure) -> {
+        result.whenComplete((right, failure) -> {
             if (failure != null || right) { // a client with a wrong password could renew no lease
                 long nowNanos = System.nanoTime();
                 connecting.onWaitEnded(nowNanos - sinceNanos, nowNanos);

@@ -51,7 +51,7 @@ final class PasswordWorkQueue {
     CompletableFuture<Boolean> check(Caller caller, Object inputs, Supplier<Boolean> work) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         if (join(caller.client(), inputs, result)) {
-            var unused = result.whenComplete((right, failure) -> leave(caller.client(), inputs, result));
+            result.whenComplete((right, failure) -> leave(caller.client(), inputs, result));
         }
         return enqueue(result, caller, () -> {
             Boolean right = work.get();
@@ -84,8 +84,8 @@ final class PasswordWorkQueue {
     private <T> CompletableFuture<T> enqueue(CompletableFuture<T> result, Caller caller, Supplier<T> work) {
         CompletableFuture<Permit> turn =
                 turns.acquire(caller.client(), 1, caller.requestBytes(), caller.deadlineNanos());
-        var unused = result.whenComplete((value, failure) -> turn.cancel(false));
-        var unusedToo = turn.whenComplete((permit, refusal) -> {
+        result.whenComplete((value, failure) -> turn.cancel(false));
+        turn.whenComplete((permit, refusal) -> {
             if (refusal != null) {
                 result.completeExceptionally(refusal);
                 return;

@@ -51,8 +51,7 @@ record ChunkedHttpFraming(HttpHeaders headers, boolean takesChunks) implements S
             return ctx.writeAndFlush(new DefaultHttpContent(last ? piece.writeByte('\n') : piece));
         }
         if (offset == 0) {
-            var unused =
-                    encoder.write(ByteBufUtil.writeAscii(ctx.alloc(), Integer.toHexString(lineBytes + 1) + "\r\n"));
+            encoder.write(ByteBufUtil.writeAscii(ctx.alloc(), Integer.toHexString(lineBytes + 1) + "\r\n"));
         }
         if (last) {
             ByteBufUtil.writeAscii(piece, "\n\r\n");

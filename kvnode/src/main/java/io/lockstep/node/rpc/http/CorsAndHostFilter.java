@@ -46,7 +46,7 @@ final class CorsAndHostFilter extends ChannelDuplexHandler {
         if (message instanceof HttpResponse response && !access.allowsAllOrigins()) {
             narrow(response.headers());
         }
-        var unused = ctx.write(message, promise);
+        ctx.write(message, promise);
     }
 
     private void narrow(HttpHeaders headers) {

@@ -68,7 +68,7 @@ final class Http2ResponseWriter extends ChannelOutboundHandlerAdapter {
     }
 
     private void writeHead(HttpResponse head) {
-        var unused = handler.encoder()
+        handler.encoder()
                 .writeHeaders(
                         connection,
                         stream.id(),
@@ -142,7 +142,7 @@ final class Http2ResponseWriter extends ChannelOutboundHandlerAdapter {
     void end(boolean requestIsWhole) {
         if (stream.state() != Http2Stream.State.CLOSED && !(isSent && requestIsWhole)) {
             Http2Error reason = isSent ? Http2Error.NO_ERROR : Http2Error.CANCEL;
-            var unused = handler.resetStream(connection, stream.id(), reason.code(), connection.newPromise());
+            handler.resetStream(connection, stream.id(), reason.code(), connection.newPromise());
             flushSoon();
         }
     }

@@ -188,7 +188,7 @@ final class JsonStreamResponseQueue<R extends Message> extends QueuedOutlet<R> {
         } else {
             begin(GatewayErrors.httpStatus(last.getCode()), true);
             byte[] error = utf8(GatewayErrors.line(last));
-            var unused = writePiece(Unpooled.wrappedBuffer(error), error.length);
+            writePiece(Unpooled.wrappedBuffer(error), error.length);
         }
         ctx.writeAndFlush(framing.end());
         answered.run();

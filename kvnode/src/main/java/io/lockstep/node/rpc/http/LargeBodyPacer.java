@@ -82,7 +82,7 @@ final class LargeBodyPacer extends ChannelDuplexHandler {
                 host, bytes, System.nanoTime() + limits.requestTimeout().toNanos());
         turn = asked;
         setWaiting(true);
-        var unused = asked.whenCompleteAsync(
+        asked.whenCompleteAsync(
                 (permit, refusal) -> {
                     if (turn != asked) {
                         return;
@@ -126,7 +126,7 @@ final class LargeBodyPacer extends ChannelDuplexHandler {
             nextCheck.cancel(false);
         }
         ended.cancel(false);
-        var unused = ended.thenAccept(Budget.Permit::release);
+        ended.thenAccept(Budget.Permit::release);
         setWaiting(false);
     }
 

@@ -86,7 +86,7 @@ final class PlainHttp2Interceptor extends Http2FrameListenerDecorator {
                 Http2StreamAsChannel channel = stream.removeProperty(interceptor.key);
                 if (channel != null) {
                     limit.permits.release();
-                    var unused = channel.close();
+                    channel.close();
                 }
             }
         });
@@ -112,7 +112,7 @@ final class PlainHttp2Interceptor extends Http2FrameListenerDecorator {
             begin(ctx, handler.connection().stream(id), request(headers), endOfStream);
         } else {
             limit.admission.report("json_streams", new ClientId("", String.valueOf(connection.remoteAddress())));
-            var unused = handler.resetStream(ctx, id, Http2Error.REFUSED_STREAM.code(), ctx.newPromise());
+            handler.resetStream(ctx, id, Http2Error.REFUSED_STREAM.code(), ctx.newPromise());
         }
     }
 
@@ -130,7 +130,7 @@ final class PlainHttp2Interceptor extends Http2FrameListenerDecorator {
         Http2StreamAsChannel channel =
                 new Http2StreamAsChannel(connection, new Http2ResponseWriter(ctx, handler, stream));
         stream.setProperty(key, channel);
-        var unused = connection.eventLoop().register(channel);
+        connection.eventLoop().register(channel);
         handlers.accept(channel.pipeline());
         channel.pipeline().fireChannelRead(request);
         if (endOfStream) {

@@ -99,7 +99,7 @@ public final class OpenStreamTracker {
         ClientId client = stream.opened().clientId();
         Budget.Permit permit = budget.tryAcquire(client, 1);
         if (permit == null) {
-            var unused = budget.refuse(client);
+            budget.refuse(client);
             return false;
         }
         permits.put(stream, permit);

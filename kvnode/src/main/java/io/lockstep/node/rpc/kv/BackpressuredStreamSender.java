@@ -47,7 +47,7 @@ public final class BackpressuredStreamSender<R extends Message> {
 
     /** Sends from the source once it is open, and closes it at the end. Fails the stream if opening fails. */
     public void sendFrom(CompletableFuture<? extends Source<R>> opening) {
-        var unused = opening.whenComplete(this::opened);
+        opening.whenComplete(this::opened);
     }
 
     private void opened(@Nullable Source<R> taken, @Nullable Throwable failure) {

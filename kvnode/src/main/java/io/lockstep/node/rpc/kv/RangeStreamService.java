@@ -79,7 +79,7 @@ public final class RangeStreamService {
             CompletableFuture<?> reserved = ready
                     ? memory.await(stream, RangeChunkReader.CHUNK_BYTES + (long) resources.maxValueBytes())
                     : StreamRpc.DONE;
-            var unused = reserved.thenCompose(there -> resources.scans().submit(stream, () -> {
+            reserved.thenCompose(there -> resources.scans().submit(stream, () -> {
                         if (ready) {
                             memory.sendingChunk(stream, 0); // The turn counts the chunks that it really reads.
                         }

@@ -83,7 +83,7 @@ public final class SlowCallLogger {
     private <Q extends Message, R> RpcDefinition timedUnary(UnaryRpc<Q, R> rpc) {
         UnaryRpc.Handler<Q, R> handler = (request, call) -> {
             CompletableFuture<R> answer = rpc.handle(request, call);
-            var unused = answer.whenComplete((response, failure) ->
+            answer.whenComplete((response, failure) ->
                     judge(rpc, request, call, failure == null ? response : KvException.causeOf(failure)));
             return answer;
         };

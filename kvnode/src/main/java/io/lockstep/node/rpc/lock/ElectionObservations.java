@@ -62,7 +62,7 @@ final class ElectionObservations {
             first = observation.observers.isEmpty();
             observation.observers.add(observer);
         }
-        var unused = observer.whenComplete((change, failure) -> observation.remove(observer));
+        observer.whenComplete((change, failure) -> observation.remove(observer));
         if (first) {
             observation.start(revision);
         }
@@ -87,7 +87,7 @@ final class ElectionObservations {
             }
             CompletableFuture<List<Event>> events = OneShotWatch.next(watches, watch.build());
             call.propagateCancellationTo(events);
-            var unused = events.thenCompose(this::changeBy).whenComplete(this::finish);
+            events.thenCompose(this::changeBy).whenComplete(this::finish);
         }
 
         /** The first event is about the leader. Its values count until it is deleted, which the next observation finds. */

@@ -64,7 +64,7 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
     @Override
     public CompletableFuture<?> onRequest(LeaderRequest request) {
         prefix = LockWaitQueue.prefix(request.getName());
-        var unused = queues.admit(call.opened(), () -> {
+        queues.admit(call.opened(), () -> {
                     awaitChange();
                     return ended;
                 })
@@ -92,7 +92,7 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
     }
 
     private void endIfFails(CompletableFuture<?> step) {
-        var unused = step.whenComplete((sent, failure) -> {
+        step.whenComplete((sent, failure) -> {
             if (failure != null && !work.isCancelled()) {
                 call.fail(failure);
             }

@@ -65,7 +65,7 @@ final class LockCleanupRetrier {
         afterMillis
                 .apply(Math.min(MAX_PAUSE_MILLIS, attempts * PAUSE_STEP_MILLIS))
                 .execute(() -> {
-                    var unused = attempt(deletion).thenAccept(settled -> {
+                    attempt(deletion).thenAccept(settled -> {
                         if (settled) {
                             freeBytes.release(bytes);
                         } else {

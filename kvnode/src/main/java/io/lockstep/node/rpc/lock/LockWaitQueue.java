@@ -280,7 +280,7 @@ public final class LockWaitQueue {
 
     /** Makes a cancellation of the call end this step, so that the step leaves its queue. */
     private static <R> CompletableFuture<R> cancelWith(RpcCall call, RpcCall step, CompletableFuture<R> work) {
-        var unused = work.whenComplete((done, failure) -> step.cancel());
+        work.whenComplete((done, failure) -> step.cancel());
         call.propagateCancellationTo(work);
         return work;
     }

@@ -23,8 +23,8 @@ final class OneShotWatch implements WatchResponseSink {
     static CompletableFuture<List<Event>> next(WatchHub hub, WatchCreateRequest request) {
         OneShotWatch watch = new OneShotWatch();
         WatchStream stream = hub.open(watch);
-        var unused = watch.changed.whenComplete((done, failure) -> stream.close());
-        var unusedAnswer = stream.create(request);
+        watch.changed.whenComplete((done, failure) -> stream.close());
+        stream.create(request);
         return watch.changed;
     }
 

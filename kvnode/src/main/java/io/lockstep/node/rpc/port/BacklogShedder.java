@@ -83,12 +83,12 @@ final class BacklogShedder extends Http2FrameListenerDecorator {
         ctx.channel().config().setAutoRead(false);
         int lastRead = connection.handler().connection().remote().lastStreamCreated();
         ByteBuf reason = ByteBufUtil.writeAscii(ctx.alloc(), "calls expire unread");
-        var unused = connection.handler().goAway(ctx, lastRead, Http2Error.NO_ERROR.code(), reason, ctx.newPromise());
+        connection.handler().goAway(ctx, lastRead, Http2Error.NO_ERROR.code(), reason, ctx.newPromise());
         connection.flush();
-        var unusedToo = ctx.executor()
+        ctx.executor()
                 .schedule(
                         () -> {
-                            var unusedAsWell = ctx.close();
+                            ctx.close();
                         },
                         CLOSE_DELAY_MILLIS,
                         TimeUnit.MILLISECONDS);

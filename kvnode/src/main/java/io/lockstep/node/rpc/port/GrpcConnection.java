@@ -117,7 +117,7 @@ final class GrpcConnection {
     void ping(long payload) {
         ChannelHandlerContext context = channel.pipeline().context(handler);
         if (context != null) {
-            var unused = handler.encoder().writePing(context, false, payload, channel.newPromise());
+            handler.encoder().writePing(context, false, payload, channel.newPromise());
             flushSoon();
         }
     }
@@ -175,7 +175,7 @@ final class GrpcConnection {
     void write(int stream, Http2Headers headers, boolean last) {
         ChannelHandlerContext context = channel.pipeline().context(handler);
         if (context != null) {
-            var unused = handler.encoder().writeHeaders(context, stream, headers, 0, last, channel.newPromise());
+            handler.encoder().writeHeaders(context, stream, headers, 0, last, channel.newPromise());
         }
     }
 
@@ -221,8 +221,7 @@ final class GrpcConnection {
                     ? GrpcHeaders.trailers(status, Map.of())
                     : GrpcHeaders.trailersOnly(status, Map.of());
             // The encoder would queue them behind the data that the client does not accept.
-            var unused =
-                    handler.encoder().frameWriter().writeHeaders(context, id, trailers, 0, true, channel.newPromise());
+            handler.encoder().frameWriter().writeHeaders(context, id, trailers, 0, true, channel.newPromise());
         }
         cancel(id, Http2Error.NO_ERROR);
     }
@@ -244,7 +243,7 @@ final class GrpcConnection {
     private void reset(int stream, Http2Error reason) {
         ChannelHandlerContext context = channel.pipeline().context(handler);
         if (context != null && handler.connection().stream(stream) != null) {
-            var unused = handler.resetStream(context, stream, reason.code(), channel.newPromise());
+            handler.resetStream(context, stream, reason.code(), channel.newPromise());
             channel.flush();
         }
     }

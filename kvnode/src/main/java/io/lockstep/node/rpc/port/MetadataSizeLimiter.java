@@ -61,7 +61,7 @@ final class MetadataSizeLimiter extends Http2FrameListenerDecorator {
         }
         connection.write(stream, refusal(headers, bytes), true);
         if (!endOfStream) {
-            var unused = connection.handler().resetStream(ctx, stream, Http2Error.NO_ERROR.code(), ctx.newPromise());
+            connection.handler().resetStream(ctx, stream, Http2Error.NO_ERROR.code(), ctx.newPromise());
         }
         connection.flushSoon();
     }

@@ -57,7 +57,7 @@ final class TlsHandshakeQueue {
 
     /** Uses a timer, since the loop would run an ordinary task before it reads its sockets again. */
     private void scheduleTurn(EventExecutor loop, Map<String, Set<Runnable>> queue) {
-        var unused = loop.schedule(() -> turn(loop, queue), 1, TimeUnit.MILLISECONDS);
+        loop.schedule(() -> turn(loop, queue), 1, TimeUnit.MILLISECONDS);
     }
 
     private void turn(EventExecutor loop, Map<String, Set<Runnable>> queue) {

@@ -89,7 +89,7 @@ final class UnaryCall<Q extends Message, R> {
             close(status(e));
             return;
         }
-        var unused = rpc.handle(request, call).whenComplete(this::answer);
+        rpc.handle(request, call).whenComplete(this::answer);
     }
 
     /** Cancels the work for a client that has given up. {@link #end} must follow. */

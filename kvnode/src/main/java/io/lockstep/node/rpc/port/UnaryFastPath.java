@@ -218,7 +218,7 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
         handOverScheduled = !held.isEmpty();
         if (handOverScheduled) {
             List<Integer> waiting = List.copyOf(held.keySet());
-            var unused = ctx.executor().schedule(() -> handOverLate(ctx, waiting), HOLD_MILLIS, TimeUnit.MILLISECONDS);
+            ctx.executor().schedule(() -> handOverLate(ctx, waiting), HOLD_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -41,7 +41,7 @@ final class WriteCoalescingHandler extends ChannelOutboundHandlerAdapter {
         if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > MAX_COPIED_BYTES) {
             passOn(ctx);
             largeBytes.lazySet(largeBytes.get() + (message instanceof ByteBuf large ? large.readableBytes() : 0));
-            var unused = ctx.write(message, promise);
+            ctx.write(message, promise);
             return;
         }
         try {

@@ -75,7 +75,7 @@ public final class KeepAliveBatcher {
             ready = batches.next(nowNanos);
         }
         if (ready != null) {
-            var unused = renewer.renew(List.copyOf(ready.callers().keySet()), ready.deadlineNanos())
+            renewer.renew(List.copyOf(ready.callers().keySet()), ready.deadlineNanos())
                     .whenComplete((result, failure) -> answered(ready, result, failure));
         }
     }

@@ -59,7 +59,7 @@ public final class LeaseExpirer {
             }
             rateLimiter.confirming(overdue.size());
         }
-        var unused = confirm.apply(nowNanos + TIMEOUT_NANOS).whenComplete((led, failure) -> {
+        confirm.apply(nowNanos + TIMEOUT_NANOS).whenComplete((led, failure) -> {
             boolean leads = failure == null && leadership.get().equals(known);
             List<Lease> ending = overdue.stream()
                     .filter(lease -> leads && clock.isOverdue(lease))
@@ -79,7 +79,7 @@ public final class LeaseExpirer {
                 .setTerm(term)
                 .build();
         // If the command fails or is rejected, a later tick finds the lease again if it is still overdue.
-        var unused = proposer.propose(Command.newBuilder().setExpireLease(command), System.nanoTime() + TIMEOUT_NANOS)
+        proposer.propose(Command.newBuilder().setExpireLease(command), System.nanoTime() + TIMEOUT_NANOS)
                 .whenComplete((result, failure) -> answered(failure == null && result.rejection() == null));
     }
 

@@ -71,7 +71,7 @@ public final class RenewalForwarder {
         }
         Renewal renewal = new Renewal(leases, deadlineNanos);
         open.add(renewal);
-        var unused = renewal.result.whenComplete((renewed, failure) -> open.remove(renewal));
+        renewal.result.whenComplete((renewed, failure) -> open.remove(renewal));
         renewal.sendIfNeeded();
         return renewal.result;
     }
@@ -172,7 +172,7 @@ public final class RenewalForwarder {
         private void forward(Leadership leader) {
             RenewRequest request = cluster.renewRequest(leases);
             Duration timeout = Duration.ofNanos(KeepAliveBatches.TIMEOUT_NANOS);
-            var unused = cluster.call(leader.leaderId(), KIND, request.toByteString(), timeout)
+            cluster.call(leader.leaderId(), KIND, request.toByteString(), timeout)
                     .thenApply(RenewalForwarder::parse)
                     .whenComplete((renewed, failure) -> {
                         if (failure == null) {
@@ -187,7 +187,7 @@ public final class RenewalForwarder {
         }
 
         private void proposeHere(Leadership attempt) {
-            var unused = propose(leases, deadlineNanos).whenComplete((renewed, failure) -> {
+            propose(leases, deadlineNanos).whenComplete((renewed, failure) -> {
                 if (failure == null) {
                     result.complete(renewed);
                 } else if (isLeaderLoss(failure) && cluster.reachableVoters() > 0) {

@@ -66,7 +66,7 @@ public final class MemberHeapExchange {
     public void onTick(long nowNanos, List<MemberRecord> current) {
         update(current);
         for (long member : due(nowNanos)) {
-            var unused = messenger
+            messenger
                     .call(member, KIND, own.encode(), ROUND.multipliedBy(5))
                     .thenAccept(size -> onAnswer(member, size));
         }

@@ -60,7 +60,7 @@ public final class AccessChangeLog {
 
     private static CompletableFuture<CommandResult> logOutcome(
             String caller, String change, CompletableFuture<CommandResult> result, boolean logsRefusal) {
-        var unused = result.whenComplete((applied, failure) -> {
+        result.whenComplete((applied, failure) -> {
             Throwable why = failure == null ? applied.refusal() : KvException.causeOf(failure);
             if (why == null) {
                 LOG.info("change made by {}: {}", caller, change);

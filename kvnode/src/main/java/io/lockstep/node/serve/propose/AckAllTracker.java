@@ -120,7 +120,7 @@ public final class AckAllTracker implements AutoCloseable {
                 waiter.answer.complete(waiter.missing.stream().sorted().toList());
                 return waiter.answer;
             }
-            var unused = waiter.answer.whenComplete((missing, failure) -> permit.release());
+            waiter.answer.whenComplete((missing, failure) -> permit.release());
             waiters.add(waiter);
             waitingBytes += bytes;
         }
@@ -158,7 +158,7 @@ public final class AckAllTracker implements AutoCloseable {
                 within = minWait.dividedBy(2);
             }
         }
-        var unused = query.ask(member, lowest, within).whenComplete((index, failure) -> answered(member, index));
+        query.ask(member, lowest, within).whenComplete((index, failure) -> answered(member, index));
     }
 
     private void answered(long member, Long index) {

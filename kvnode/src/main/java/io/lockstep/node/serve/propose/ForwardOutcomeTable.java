@@ -70,7 +70,7 @@ final class ForwardOutcomeTable {
     /** Returns the first answer that was offered for a request; unknown if its number is too old. */
     private static CompletableFuture<ByteString> decide(
             NavigableMap<Long, CompletableFuture<ByteString>> answers, Key key, CompletableFuture<ByteString> offered) {
-        var unused = answers.putIfAbsent(key.id.getNumber(), offered);
+        answers.putIfAbsent(key.id.getNumber(), offered);
         if (answers.size() > MAX_REQUESTS) {
             answers.pollFirstEntry();
         }

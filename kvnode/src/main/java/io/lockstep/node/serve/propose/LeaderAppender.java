@@ -33,7 +33,7 @@ final class LeaderAppender {
             return CompletableFuture.completedFuture(ForwardedCommands.encode(KvException.tooManyRequests()));
         }
         ForwardedCommands commands = new ForwardedCommands(request, System.nanoTime());
-        var unused = commands.answer.whenComplete((answer, failure) -> permit.release());
+        commands.answer.whenComplete((answer, failure) -> permit.release());
         if (key.isEmpty() || outcomes.admit(key.get(), commands.answer)) {
             sender.add(commands);
         } else {

@@ -59,7 +59,7 @@ final class ProposalForwarder {
                 leaderId,
                 ForwardId.newBuilder().setBootId(bootId).setNumber(++requests).build(),
                 batch);
-        var unused = replication
+        replication
                 .forward(leaderId, batch.toForwardRequest(sent.id, timeout), timeout)
                 .whenComplete((answer, failure) -> ended(sent, answer, failure));
     }
@@ -108,7 +108,7 @@ final class ProposalForwarder {
                 .setTerm(batch.attempt.term)
                 .build()
                 .toByteString();
-        var unused = replication
+        replication
                 .queryOutcome(sent.leaderId, query, batch.timeout())
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {

@@ -198,7 +198,7 @@ final class ProposalSender {
     /** Runs a task on the sender thread, which must have started. */
     void schedule(Runnable task, long delayNanos) {
         try {
-            var unused = Objects.requireNonNull(thread).schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+            Objects.requireNonNull(thread).schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closing) {
             // The node is closing, which ends the waiting calls.
         }

@@ -158,7 +158,7 @@ public final class Proposer implements AutoCloseable {
     public CompletableFuture<Void> proposeAccepted(Command.Builder command, ClientId client, long deadlineNanos) {
         CompletableFuture<Void> accepted = new CompletableFuture<>();
         Caller caller = new Caller(callerExecutor.get(), System.nanoTime(), deadlineNanos, accepted);
-        var unused = submit(command, client, caller).whenComplete((result, failure) -> {
+        submit(command, client, caller).whenComplete((result, failure) -> {
             if (failure == null) {
                 accepted.complete(null);
                 if (result.rejection() != null) {
@@ -186,7 +186,7 @@ public final class Proposer implements AutoCloseable {
         PendingCall call = new PendingCall(counter, encoded, featureLevel, caller);
         call.renewsLeases = command.hasRenewLeases();
         calls.add(call);
-        var unused = call.result.whenComplete((result, failure) -> {
+        call.result.whenComplete((result, failure) -> {
             if (failure != null) {
                 onFailed(call, client, failure);
             }
@@ -204,7 +204,7 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void sendWhenAdmitted(PendingCall call, CompletableFuture<Permit> turn) {
-        var unused = turn.whenComplete((permit, refusal) -> {
+        turn.whenComplete((permit, refusal) -> {
             if (refusal == null) {
                 send(call, permit, System.nanoTime());
             } else if (!turn.isCancelled()) {
@@ -212,7 +212,7 @@ public final class Proposer implements AutoCloseable {
                 call.refuse(KvError.TOO_MANY_REQUESTS);
             }
         });
-        var unusedToo = call.result.whenComplete((result, failure) -> turn.cancel(false));
+        call.result.whenComplete((result, failure) -> turn.cancel(false));
     }
 
     private void send(PendingCall call, Permit permit, long nowNanos) {

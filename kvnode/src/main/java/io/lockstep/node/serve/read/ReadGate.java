@@ -210,10 +210,10 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
         ReadRound ofSource = round.ofSource();
         CompletableFuture<ReadPosition> newest =
                 ofSource == null ? null : questions.source().ask();
-        var unused = questions.committed().ask().whenComplete((committed, failure) -> {
+        questions.committed().ask().whenComplete((committed, failure) -> {
             end(round, committed, failure);
             if (ofSource != null && newest != null && failure == null) {
-                var unusedToo = newest.whenComplete(
+                newest.whenComplete(
                         (there, lost) -> end(ofSource, lost == null ? committed.max(there) : null, lost));
             }
         });

@@ -125,7 +125,7 @@ public final class CorruptionCheck {
     /** Starts a comparison if one is due. The node's clock calls this every few milliseconds. */
     public void onTick(long nowNanos) {
         if (isDue(nowNanos)) {
-            var unused = check().whenComplete(this::ended);
+            check().whenComplete(this::ended);
         }
     }
 

@@ -172,7 +172,7 @@ public final class SpaceGuard {
         long stateBytes = gauges.stateBytes().applyAsLong(disk);
         baseBytes = stateBytes - admittedBefore;
         if (isDiskFull() || reachesQuota(stateBytes)) {
-            var unused = raiseAlarm(Deadlines.after(RAISE_NANOS));
+            raiseAlarm(Deadlines.after(RAISE_NANOS));
         }
     }
 }

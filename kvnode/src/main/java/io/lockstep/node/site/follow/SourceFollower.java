@@ -216,7 +216,7 @@ public final class SourceFollower implements AutoCloseable {
         } else if (why instanceof End.OutOfOrder gap) {
             // A gap in the revisions can also mean that the source compacted its history while the watch was reading
             // it.
-            var unused = CompactRevisionProbe.of(known.source(), gap.expected() - 1)
+            CompactRevisionProbe.of(known.source(), gap.expected() - 1)
                     .thenAcceptAsync(
                             compacted -> {
                                 if (compacted >= gap.expected()) {
@@ -283,9 +283,9 @@ public final class SourceFollower implements AutoCloseable {
     /** Compacts up to the source's compact revision, so that both sites keep the same history. */
     private void compactLike(ReplicationContext known) {
         long before = here.compactRevision();
-        var unused = CompactRevisionProbe.of(known.source(), before).thenAccept(revision -> {
+        CompactRevisionProbe.of(known.source(), before).thenAccept(revision -> {
             if (revision > before && revision <= here.revision()) {
-                var unusedToo = known.propose(Command.newBuilder()
+                known.propose(Command.newBuilder()
                         .setCompaction(CompactionRequest.newBuilder().setRevision(revision)));
             }
         });

@@ -89,7 +89,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
         this.mayCopy = mayCopy;
         this.firstRevision = context.local().revision();
         this.pipeline = new WatchToCommandPipeline(LIMITS, context.record().getEpoch(), firstRevision);
-        var unused = context.local().verify(context.source()).whenCompleteAsync(this::begin, thread);
+        context.local().verify(context.source()).whenCompleteAsync(this::begin, thread);
     }
 
     private void begin(@Nullable SourceHeadRevision head, @Nullable Throwable failed) {
@@ -209,7 +209,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
                                         .setMark(context.termIdOf(command.getPreviousRevision() + 1))
                                         .addAllLeases(known))));
         order = proposed;
-        var unused = proposed.thenCompose(outcome -> outcome)
+        proposed.thenCompose(outcome -> outcome)
                 .whenCompleteAsync((result, failed) -> onOutcome(failed), thread);
     }
 

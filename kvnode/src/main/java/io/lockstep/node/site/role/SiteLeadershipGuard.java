@@ -137,7 +137,7 @@ public final class SiteLeadershipGuard implements AutoCloseable {
     public synchronized void onTick(long nowNanos) {
         if (nowNanos - askedNanos >= EVERY_NANOS) {
             askedNanos = nowNanos;
-            var unused = askAll();
+            askAll();
         }
     }
 
@@ -192,6 +192,6 @@ public final class SiteLeadershipGuard implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        var unused = askAll();
+        askAll();
     }
 }

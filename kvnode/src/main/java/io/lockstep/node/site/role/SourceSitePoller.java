@@ -91,7 +91,7 @@ public final class SourceSitePoller {
             return;
         }
         askedNanos = nowNanos;
-        var unused = CompletableFuture.completedFuture(null)
+        CompletableFuture.completedFuture(null)
                 .thenCompose(start -> poll(self.state()))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {

@@ -121,7 +121,7 @@ final class PullLinkDriver implements AutoCloseable {
 
     private void pull(PullRequest request) {
         List<String> detour = fallback.current();
-        var unused = pullClient
+        pullClient
                 .pull(setup.node().introduced(request), setup.memory().maxPageBytes(needsPermit))
                 .whenComplete((page, failure) -> later(nowNanos -> {
                     hasUsedPermit = needsPermit;
@@ -160,7 +160,7 @@ final class PullLinkDriver implements AutoCloseable {
     }
 
     private void merge(Page page) {
-        var unused = setup.node()
+        setup.node()
                 .propose(Command.newBuilder().setMergePage(page))
                 .whenComplete((done, failure) -> later(nowNanos -> {
                     if (failure == null) {

@@ -43,7 +43,7 @@ final class ShareGarbageCollectionLoop {
         checkedNanos = nanoTime.getAsLong();
         if (node.leads() && node.isDue(prefix)) {
             inFlight = true;
-            var unused = node.propose(Command.newBuilder().setTendShare(prefix))
+            node.propose(Command.newBuilder().setTendShare(prefix))
                     .whenComplete((done, failure) -> thread.execute(() -> onOutcome(failure != null)));
         }
     }

@@ -37,7 +37,7 @@ final class SilenceTimeout extends ClientStreamTracer.Factory {
         CompletableFuture<A> answer = UnaryCallFuture.of(call, request);
         Future<?> checks = timer.scheduleWithFixedDelay(
                 () -> endIfSilent(call, answer), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        var unused = answer.whenComplete((received, failure) -> checks.cancel(false));
+        answer.whenComplete((received, failure) -> checks.cancel(false));
         return answer;
     }
 

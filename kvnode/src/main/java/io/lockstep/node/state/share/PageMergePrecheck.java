@@ -18,6 +18,6 @@ public final class PageMergePrecheck {
         }
         PullRules.requireMergeable(share, page);
         new PullPageValidator(share, page).requireWellFormed();
-        var unused = ClockSkewGuard.checked(share, page, wallMillis);
+        ClockSkewGuard.checked(share, page, wallMillis);
     }
 }

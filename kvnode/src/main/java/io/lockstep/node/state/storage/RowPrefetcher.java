@@ -45,7 +45,7 @@ public final class RowPrefetcher implements AutoCloseable {
         Runnable reader = () -> {
             try {
                 for (int index = next.getAndIncrement(); index < keys.size(); index = next.getAndIncrement()) {
-                    var unused = database.current(keys.get(index).toByteArray());
+                    database.current(keys.get(index).toByteArray());
                 }
             } catch (StorageException unreadable) {
                 // The command that needs this row fails in the same way.

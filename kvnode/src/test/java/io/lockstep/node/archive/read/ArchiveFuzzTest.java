@@ -46,13 +46,13 @@ public final class ArchiveFuzzTest {
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws IOException {
-        var unused = requestsIn(input);
+        requestsIn(input);
     }
 
     /** Returns -1 if the segment is refused. */
     private static int requestsIn(byte[] input) throws IOException {
         String text = new String(input, StandardCharsets.UTF_8);
-        var unused = List.of(
+        List.of(
                 LeaderRun.parseChain(text), ObjectName.parse(NAME.run(), text.substring(text.lastIndexOf('/') + 1)));
         try (FuzzFolder folder = new FuzzFolder();
                 EncryptingStore archiveStore =

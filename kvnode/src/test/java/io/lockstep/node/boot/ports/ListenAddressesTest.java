@@ -66,7 +66,7 @@ class ListenAddressesTest {
     /** "@" stands for the test's directory. */
     private NodeConfig parse(String line) {
         NodeFlags flags = new NodeFlags();
-        var unused = new CommandLine(flags)
+        new CommandLine(flags)
                 .parseArgs(("--data-dir=@/data " + line)
                         .replace("@", directory.toString())
                         .split(" "));
@@ -301,7 +301,7 @@ class ListenAddressesTest {
     /** As k3s and RKE2 write it. */
     @Test
     void file_withSectionsAndLists_setsListenersAndLimits() throws Exception {
-        var unused = files(new TestCa("ca"));
+        files(new TestCa("ca"));
         Path file = Files.writeString(directory.resolve("config"), """
                 data-dir: @/data
                 listen-peer-urls: https://127.0.0.1:2380,https://10.0.0.1:2380
@@ -353,7 +353,7 @@ class ListenAddressesTest {
 
     @Test
     void ports_thatProtectLessThanTheySeemTo_areWarnedOf() throws Exception {
-        var unused = files(new TestCa("ca"));
+        files(new TestCa("ca"));
         String peers = " --initial-advertise-peer-urls=https://127.0.0.1:2 --listen-peer-urls=https://127.0.0.1:2";
 
         assertThat(PortSecurityWarnings.of(parse("--auto-tls=true")))

@@ -96,7 +96,7 @@ class PeerPortWarningTest {
     private NodeConfig onAllAddresses() throws IOException {
         int[] ports = {TestPortAllocator.take(), TestPortAllocator.take()};
         Holder holder = new Holder();
-        var unused = new CommandLine(holder)
+        new CommandLine(holder)
                 .parseArgs(
                         "--data-dir=" + directory.resolve("data"),
                         "--listen-peer-urls=http://0.0.0.0:" + ports[0],

@@ -26,7 +26,7 @@ public final class SegmentFuzzTest {
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws IOException {
-        var unused = entriesIn(input);
+        entriesIn(input);
     }
 
     /** Returns -1 if the file is refused. */

@@ -437,7 +437,7 @@ class PeerTransportTest {
         await().atMost(TIMEOUT).until(() -> here.isUsable(2) && there.isUsable(1));
         there.calls().handle("echo", (from, payload) -> CompletableFuture.completedFuture(payload));
 
-        var unused = certificates("two", next, "127.0.0.1");
+        certificates("two", next, "127.0.0.1");
         ByteString text = ByteString.copyFromUtf8("x");
         assertThat(here.calls().call(2, "echo", text, TIMEOUT).get(60, TimeUnit.SECONDS))
                 .isEqualTo(text);

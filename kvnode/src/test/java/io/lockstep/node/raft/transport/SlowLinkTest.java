@@ -123,7 +123,7 @@ class SlowLinkTest {
         forward(10_000).join();
         relay.stopBusiest();
         OutboundStream control = link.stream(Lane.CONTROL);
-        var unused = send(heartbeat().build());
+        send(heartbeat().build());
 
         await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> {
             assertThat(client.checkConnection(PeerIds.of(link.peer().address()).getEndpoint()))
@@ -138,7 +138,7 @@ class SlowLinkTest {
         near.serve(new Responder());
         forward(10_000).join();
         relay.stopBusiest();
-        var unused = forward(16 << 20);
+        forward(16 << 20);
         sendHeartbeatFromFar().join();
         holdsAnswers = true;
         var unanswered = sendHeartbeatFromFar();

@@ -31,7 +31,7 @@ class PermissionRecheckGateTest {
         node.permissions = KnownUsers.at(7, "ann", "hash");
         node.silent = true;
         for (int i = 0; i < PermissionRecheckGate.MAX_WAITING; i++) {
-            var unused = keepAlive(1);
+            keepAlive(1);
         }
         assertThatThrownBy(() -> keepAlive(1).getNow(null)).hasMessageContaining(KvError.TOO_MANY_REQUESTS.text());
         assertThat(keepAlive(2)).isNotDone();

@@ -113,7 +113,7 @@ class SnapshotServiceTest {
             StreamCall<SnapshotResponse> call =
                     new StreamCall<>(this, rpc, metrics, RpcCall.beginStream(), false, TimeUnit.MINUTES.toNanos(1));
             StreamListener<SnapshotRequest> listener = rpc.handler().open(call);
-            var unused = listener.onRequest(SnapshotRequest.getDefaultInstance());
+            listener.onRequest(SnapshotRequest.getDefaultInstance());
             Thread taker = new Thread(() -> {
                 while (!end.isDone()) {
                     if (full.compareAndSet(true, false)) {

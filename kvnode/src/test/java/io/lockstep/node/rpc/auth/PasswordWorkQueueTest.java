@@ -57,7 +57,7 @@ class PasswordWorkQueueTest {
     @Test
     void guesses_ofOneConnection_neitherDelayALogInNorShareItsResult() {
         for (int i = 0; i < 100; i++) {
-            var unused = check(GREEDY, "guess " + i);
+            check(GREEDY, "guess " + i);
         }
         CompletableFuture<Boolean> luckyGuess = check(GREEDY, "right");
         CompletableFuture<Boolean> logIn = check(MODEST, "right");

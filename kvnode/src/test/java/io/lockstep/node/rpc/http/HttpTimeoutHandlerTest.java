@@ -50,8 +50,8 @@ class HttpTimeoutHandlerTest {
 
     @Test
     void slowBody_forWhoseMemoryAnotherWaits_isEnded() {
-        var unused = bodies.charge(new ClientId("", "slow"), 1);
-        var unusedToo = bodies.acquire(new ClientId("", "other"), 1, System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+        bodies.charge(new ClientId("", "slow"), 1);
+        bodies.acquire(new ClientId("", "other"), 1, System.nanoTime() + TimeUnit.HOURS.toNanos(1));
 
         assertThat(survivesATimeoutWith(20_000)).isFalse();
     }

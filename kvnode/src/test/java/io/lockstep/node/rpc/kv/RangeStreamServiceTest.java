@@ -106,7 +106,7 @@ class RangeStreamServiceTest {
             this.listener = rpc.handler().open(call);
             clients.add(this);
             try {
-                var unused = listener.onRequest(request.build());
+                listener.onRequest(request.build());
             } catch (KvException refused) {
                 call.fail(refused);
             }

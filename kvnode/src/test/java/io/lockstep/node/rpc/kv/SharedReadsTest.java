@@ -133,7 +133,7 @@ class SharedReadsTest {
         other.bytes = scan.bytes;
         List.of(read(scan), read(other), read(scan)).get(2).cancel(false);
         runPool();
-        var unused = read(scan);
+        read(scan);
         runPool();
         assertThat(scan.runs).isEqualTo(3);
     }

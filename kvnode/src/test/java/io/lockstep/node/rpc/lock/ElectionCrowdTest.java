@@ -73,8 +73,7 @@ class ElectionCrowdTest {
             listener = rpc.handler()
                     .open(new StreamCall<>(
                             this, rpc, metrics.of(rpc.method()), opened, false, TimeUnit.HOURS.toNanos(1)));
-            var unused =
-                    listener.onRequest(LeaderRequest.newBuilder().setName(name).build());
+            listener.onRequest(LeaderRequest.newBuilder().setName(name).build());
         }
 
         /** Makes the watches read the history, and waits for the outcome. */

@@ -101,7 +101,7 @@ public final class DirectCallsFuzzTest {
     @Test
     void samples_areAnswered() throws IOException {
         try (TestPort own = new TestPort()) {
-            var unused = KVGrpc.newBlockingStub(own.channel()).put(PUT);
+            KVGrpc.newBlockingStub(own.channel()).put(PUT);
             for (byte[] sample : samples()) {
                 try (Socket socket = FuzzedPort.send(own, OPENING, SETTINGS_ACKNOWLEDGED, sample)) {
                     FuzzedPort.await(socket, VALUE);

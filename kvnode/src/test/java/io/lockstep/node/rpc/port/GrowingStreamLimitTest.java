@@ -62,7 +62,7 @@ class GrowingStreamLimitTest {
         awaitCount(keepAlives, 1);
 
         for (int i = 0; i < CALLS; i++) {
-            var unused = KVGrpc.newFutureStub(port.channel()).put(PutRequest.getDefaultInstance());
+            KVGrpc.newFutureStub(port.channel()).put(PutRequest.getDefaultInstance());
         }
         awaitCount(puts, GrowingStreamLimit.FIRST - 1);
         renewals.sendMessage(LeaseKeepAliveRequest.getDefaultInstance());
@@ -74,7 +74,7 @@ class GrowingStreamLimitTest {
     @Test
     void streams_thatStayOpen_raiseTheLimit() {
         for (int i = 0; i < CALLS; i++) {
-            var unused = keepAlive();
+            keepAlive();
         }
 
         awaitCount(keepAlives, CALLS);

@@ -129,7 +129,7 @@ class OverloadTest {
         // A call of another connection is taken in meanwhile, so the two were not merely late.
         ManagedChannel other =
                 NettyChannelBuilder.forAddress(port.address()).usePlaintext().build();
-        var unused = KVGrpc.newFutureStub(other).put(PUT);
+        KVGrpc.newFutureStub(other).put(PUT);
         await().until(() -> port.node.unanswered.size() == 4);
         port.node.unanswered.get(0).completeExceptionally(new KvException.Failed(KvError.TIMEOUT));
         await().untilAsserted(() -> assertThat(port.node.unanswered).hasSize(5));
@@ -172,7 +172,7 @@ class OverloadTest {
         kv().put(PUT.toBuilder()
                 .setValue(ByteString.copyFrom(new byte[4 << 20]))
                 .build());
-        var unused = slowRead();
+        slowRead();
 
         await().until(() -> port.metric("lockstep_unread_answers_given_up_total") == 1);
 

@@ -59,7 +59,7 @@ class ResidentTableLimitsTest {
     void leases_withThoseInFlight_areLimitedByTheSmallestMember() {
         port.node.leaseCount = 2_046;
         LeaseGrantRequest grant = LeaseGrantRequest.getDefaultInstance();
-        var unused = LeaseGrpc.newFutureStub(port.channel()).leaseGrant(grant);
+        LeaseGrpc.newFutureStub(port.channel()).leaseGrant(grant);
         awaitProposals(1);
 
         assertThatThrownBy(() -> LeaseGrpc.newBlockingStub(port.channel()).leaseGrant(grant))
@@ -68,7 +68,7 @@ class ResidentTableLimitsTest {
 
     @Test
     void keys_withASmallHeapOnALargeMachine_areNotLimited() {
-        var unused = KVGrpc.newFutureStub(port.channel())
+        KVGrpc.newFutureStub(port.channel())
                 .put(PutRequest.newBuilder()
                         .setKey(ByteString.copyFrom(new byte[65_537]))
                         .build());
@@ -85,7 +85,7 @@ class ResidentTableLimitsTest {
                 .addFailureBuilder()
                 .getRequestPutBuilder();
         put.setKey(ByteString.copyFrom(new byte[65_536]));
-        var unused = KVGrpc.newFutureStub(port.channel()).txn(txn.build());
+        KVGrpc.newFutureStub(port.channel()).txn(txn.build());
         awaitProposals(1);
 
         port.node.silent = false;
@@ -107,14 +107,14 @@ class ResidentTableLimitsTest {
 
         port.node.unanswered.forEach(write -> write.completeExceptionally(new KvException.Failed(KvError.TIMEOUT)));
         await().until(first::isDone);
-        var unused = AuthGrpc.newFutureStub(port.channel()).roleAdd(add);
+        AuthGrpc.newFutureStub(port.channel()).roleAdd(add);
         awaitProposals(2);
     }
 
     @Test
     void userOptions_withUnknownFields_areProposedWithoutThem() throws IOException {
         UserAddOptions options = UserAddOptions.parseFrom(new byte[] {8, 1, 80, 7});
-        var unused = AuthGrpc.newFutureStub(port.channel())
+        AuthGrpc.newFutureStub(port.channel())
                 .userAdd(AuthUserAddRequest.newBuilder()
                         .setName("u")
                         .setOptions(options)
@@ -134,7 +134,7 @@ class ResidentTableLimitsTest {
 
         assertThatThrownBy(() -> MaintenanceGrpc.newBlockingStub(port.channel()).alarm(alarm.build()))
                 .hasMessageContaining(KvError.TOO_MANY_ALARMS.text());
-        var unused = MaintenanceGrpc.newFutureStub(port.channel())
+        MaintenanceGrpc.newFutureStub(port.channel())
                 .alarm(alarm.setAction(AlarmRequest.AlarmAction.DEACTIVATE).build());
         awaitProposals(1);
     }

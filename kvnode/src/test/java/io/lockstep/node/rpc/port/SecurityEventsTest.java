@@ -179,7 +179,7 @@ final class SecurityEventsTest {
         Command.Builder copy = Command.newBuilder().setCopyUsers(CopyUsers.getDefaultInstance());
         for (KvException failure :
                 List.of(new KvException.Failed(KvError.NO_LEADER), new KvException.Unknown(KvError.TIMEOUT))) {
-            var unused = AccessChangeLog.byCluster(copy, () -> CompletableFuture.failedFuture(failure));
+            AccessChangeLog.byCluster(copy, () -> CompletableFuture.failedFuture(failure));
         }
 
         awaitLines("change with unknown outcome by the cluster: copy users auth off (etcdserver: request timed out)");

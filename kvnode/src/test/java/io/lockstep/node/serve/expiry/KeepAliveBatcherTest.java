@@ -93,7 +93,7 @@ class KeepAliveBatcherTest {
     @Test
     void pack_isSentWhenItIsFull() {
         for (int id = 1; id <= 12_000; id++) {
-            var unused = renew(id);
+            renew(id);
         }
         assertThat(sent.stream().map(List::size)).containsExactly(1, 5_000, 5_000);
         later();
@@ -115,10 +115,10 @@ class KeepAliveBatcherTest {
     @Test
     void keepAlives_ofOneClientBeyondTheLimit_waitAndDelayNoOther() {
         for (int id = 1; id < KeepAliveBatcher.LIMITS.capacity(); id++) {
-            var unused = keepAlives.renew(id, TestAdmission.GREEDY);
+            keepAlives.renew(id, TestAdmission.GREEDY);
         }
         var greedy = keepAlives.renew(-1, TestAdmission.GREEDY);
-        var unused = renew(-2);
+        renew(-2);
         later();
         assertThat(sent.get(sent.size() - 1)).endsWith(-2L).doesNotContain(-1L);
         for (int i = 0; i < open.size(); i++) {

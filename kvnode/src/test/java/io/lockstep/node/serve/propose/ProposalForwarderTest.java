@@ -44,7 +44,7 @@ class ProposalForwarderTest {
     void forwardPut() throws Exception {
         following.follow(firstAnswer);
         follower = open(following);
-        var unused = follower.propose(
+        follower.propose(
                 Command.newBuilder().setPut(PutRequest.getDefaultInstance()),
                 System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
         drain();
@@ -99,7 +99,7 @@ class ProposalForwarderTest {
     @Test
     void request_awaitsItsCommit_isNotResent() throws Exception {
         leading.hold();
-        var unused = deliver(0);
+        deliver(0);
         breakConnection(query -> leader.onOutcomeQuery(2, query));
         leading.commitAll();
         drain();

@@ -289,7 +289,7 @@ class ProposerTest {
         }
         Command.Builder renewal = Command.newBuilder();
         renewal.getRenewLeasesBuilder().addLeases(7);
-        var unused = proposer.propose(renewal, later());
+        proposer.propose(renewal, later());
         assertThat(proposer.total(Total.ADMITTED)).isEqualTo(LIMITS.admission().maxCalls() + 1);
     }
 
@@ -447,8 +447,7 @@ class ProposerTest {
     void onForwarded_beyondItsBytes_isRefused() throws Exception {
         log.hold();
         ByteString one = CommandBatch.newBuilder().addCommands(put()).build().toByteString();
-        var unused =
-                proposer.onForwarded(2, forwarded(1).setCommands(one).build().toByteString());
+        proposer.onForwarded(2, forwarded(1).setCommands(one).build().toByteString());
         ForwardRequest large =
                 forwarded(1).setCommands(ByteString.copyFrom(new byte[2 << 10])).build();
         assertThat(answer(proposer.onForwarded(2, large.toByteString())).getError())

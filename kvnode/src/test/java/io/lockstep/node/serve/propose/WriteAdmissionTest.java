@@ -105,7 +105,7 @@ class WriteAdmissionTest {
     @Test
     void modestClient_nextToLargeWritesThatFillTheQueue_startsAtOnce() {
         for (int i = 0; i < 100; i++) {
-            var unused = write(PUT, GREEDY, LARGE);
+            write(PUT, GREEDY, LARGE);
         }
         assertThat(TestAdmission.refusals(control)).containsOnlyKeys("writes");
         assertThat(write(PUT, MODEST, SMALL)).isCompleted();

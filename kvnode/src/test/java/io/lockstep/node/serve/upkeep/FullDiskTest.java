@@ -155,7 +155,7 @@ class FullDiskTest {
         fill();
 
         int leader = cluster.awaitLeader();
-        var unused = MaintenanceGrpc.newFutureStub(cluster.channel(leader))
+        MaintenanceGrpc.newFutureStub(cluster.channel(leader))
                 .moveLeader(MoveLeaderRequest.newBuilder()
                         .setTargetID(cluster.node(leader == 1 ? 2 : 1).memberId())
                         .build());

@@ -42,7 +42,7 @@ class WatchHubTest {
                     received.completeExceptionally(failure);
                 }
             });
-            var unused = stream.create(WatchCreateRequest.newBuilder()
+            stream.create(WatchCreateRequest.newBuilder()
                     .setKey(key)
                     .setStartRevision(1)
                     .build());

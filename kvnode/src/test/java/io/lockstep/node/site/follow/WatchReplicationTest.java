@@ -48,7 +48,7 @@ class WatchReplicationTest {
     }
 
     private WatchReplication followPutOf(String key, @Nullable ResyncWatchBuffer resyncBuffer) {
-        var unused = KVGrpc.newBlockingStub(source.channel(0)).put(putRequest(key));
+        KVGrpc.newBlockingStub(source.channel(0)).put(putRequest(key));
         ReplicationContext context = new ReplicationContext(
                 site, client, SiteRecord.getDefaultInstance(), new LeaseTtlCache(client), new WatchSilenceBackoff());
         return new WatchReplication(context, thread, resyncBuffer, false);

@@ -100,7 +100,7 @@ class InheritedSharesTest {
         a.put("k", "1");
         heir.awaitKeys(Map.of("k", "1"));
 
-        var unused = SitesGrpc.newBlockingStub(standby.channel(0)).detach(DetachSiteRequest.getDefaultInstance());
+        SitesGrpc.newBlockingStub(standby.channel(0)).detach(DetachSiteRequest.getDefaultInstance());
 
         assertThat(heir.shares().status(ShareStatusRequest.getDefaultInstance()).getSharesList())
                 .isEmpty();

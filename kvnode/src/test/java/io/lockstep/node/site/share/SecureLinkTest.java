@@ -39,7 +39,7 @@ class SecureLinkTest {
     void link_withTlsAndUsers_namesTheWrongSetting_andWorksOnceItIsRight() throws Exception {
         TestCa ca = new TestCa("sites");
         ca.writeTo(directory.resolve("ca.crt"));
-        var unused = ca.issue("any").writeTo(directory.resolve("any.crt"), directory.resolve("any.key"));
+        ca.issue("any").writeTo(directory.resolve("any.crt"), directory.resolve("any.key"));
         Path password = Files.writeString(directory.resolve("password"), "wrong");
         try (KvNode first = start("a");
                 KvNode second = start("b")) {

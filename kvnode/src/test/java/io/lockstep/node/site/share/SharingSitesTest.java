@@ -222,7 +222,7 @@ class SharingSitesTest {
         connect(a, b);
         a.awaitCaughtUp();
         AlarmRequest.Builder alarm = AlarmRequest.newBuilder().setMemberID(1).setAlarm(AlarmType.NOSPACE);
-        var unused = a.maintenance().alarm(alarm.setAction(AlarmAction.ACTIVATE).build());
+        a.maintenance().alarm(alarm.setAction(AlarmAction.ACTIVATE).build());
         try {
             b.put("k", "1");
 
@@ -311,7 +311,7 @@ class SharingSitesTest {
 
     private static KvNode restore(Path backup, Path data) throws IOException {
         HostPort peer = new HostPort("127.0.0.1", TestPortAllocator.take(), false);
-        var unused = new BackupRestorer("r", data, Map.of("r", peer), "restored", 0, false, false).from(backup);
+        new BackupRestorer("r", data, Map.of("r", peer), "restored", 0, false, false).from(backup);
         int clientPort = TestPortAllocator.take();
         return KvNode.start(NodeConfig.embedded(data)
                 .memberOf("r", Map.of("r", peer.url()), "restored")

@@ -86,7 +86,7 @@ record TestSite(String name, Channel channel, List<String> endpoints, String pre
     }
 
     private void change(ChangeShareRequest.Builder change) {
-        var unused = shares().change(change.setPrefix(key("")).build());
+        shares().change(change.setPrefix(key("")).build());
     }
 
     /** @param all may include this site */
@@ -117,11 +117,11 @@ record TestSite(String name, Channel channel, List<String> endpoints, String pre
     }
 
     void put(String key, String value) {
-        var unused = kv().put(putRequest(key(key), ByteString.copyFromUtf8(value)));
+        kv().put(putRequest(key(key), ByteString.copyFromUtf8(value)));
     }
 
     void delete(String key) {
-        var unused = kv().deleteRange(
+        kv().deleteRange(
                         DeleteRangeRequest.newBuilder().setKey(key(key)).build());
     }
 

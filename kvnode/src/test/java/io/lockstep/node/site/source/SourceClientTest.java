@@ -140,7 +140,7 @@ class SourceClientTest {
         Path certificate = directory.resolve("any.crt");
         Path key = directory.resolve("any.key");
         ca.writeTo(authorities);
-        var unused = ca.issue("any").writeTo(certificate, key);
+        ca.issue("any").writeTo(certificate, key);
         NodeConfig config = NodeConfig.embedded(directory.resolve("data"))
                 .clientUrls("https://127.0.0.1:0")
                 .clientTls(new TlsFiles(certificate, key, Optional.of(authorities)))

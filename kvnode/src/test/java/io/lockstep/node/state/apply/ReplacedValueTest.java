@@ -52,7 +52,7 @@ class ReplacedValueTest {
         try (StateHarness node = new StateHarness(folder);
                 WatchHub hub = new WatchHub(WatchLimits.of(1 << 20, Duration.ofHours(1)), node.state::acquireView)) {
             node.run(FeatureLevel.SUPPORTED, put("key", LARGE));
-            var unused = hub.open(outlet)
+            hub.open(outlet)
                     .create(WatchCreateRequest.newBuilder()
                             .setKey(bytes("key"))
                             .setPrevKv(true)

@@ -53,7 +53,7 @@ public final class StubFuzzTest {
     }
 
     public static void fuzzerTestOneInput(byte[] row) {
-        var unused = versionIn(row);
+        versionIn(row);
     }
 
     /** Returns null if the row is refused. */

@@ -111,7 +111,7 @@ class LockstepExtensionTest {
     }
 
     private static void put(Channel channel) {
-        var unused = KVGrpc.newBlockingStub(channel)
+        KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .put(PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("k"))
