@@ -6,6 +6,7 @@ import io.lockstep.api.Ack;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,9 +43,9 @@ final class Experiment {
 
     /** @throws IOException if the cluster does not come up */
     void awaitReady() throws IOException {
-        String missing = labCluster.awaitReady(READY);
+        ProblemList missing = labCluster.awaitReady(READY);
         if (!missing.isEmpty()) {
-            throw new IOException("the cluster did not start: " + missing);
+            throw new IOException("the cluster did not start: " + missing.describe());
         }
     }
 
@@ -84,18 +85,18 @@ final class Experiment {
                 .setKey(ByteString.copyFromUtf8(key))
                 .setAck(Ack.ACK_ALL)
                 .build();
-        String problem = Wait.poll(READY, 100, () -> problemOf(request), String::isEmpty);
-        if (!problem.isEmpty()) {
-            throw new IOException("not all members are up to date: " + problem);
+        ProblemList problems = Wait.poll(READY, 100, () -> problemOf(request), ProblemList::isEmpty);
+        if (!problems.isEmpty()) {
+            throw new IOException("not all members are up to date: " + problems.describe());
         }
     }
 
-    private String problemOf(PutRequest request) {
+    private ProblemList problemOf(PutRequest request) {
         try {
             int missing = kv().put(request).getHeader().getAckMissingCount();
-            return missing == 0 ? "" : missing + " members have not applied a write";
+            return ProblemList.unless(missing == 0, missing + " members have not applied a write");
         } catch (StatusRuntimeException e) {
-            return String.valueOf(e.getMessage());
+            return ProblemList.of(String.valueOf(e.getMessage()));
         }
     }
 

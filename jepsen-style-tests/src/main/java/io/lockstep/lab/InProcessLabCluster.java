@@ -1,6 +1,7 @@
 package io.lockstep.lab;
 
 import io.grpc.Channel;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.node.embedded.ClusterStartException;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.nio.file.Path;
@@ -66,12 +67,12 @@ final class InProcessLabCluster implements LabCluster {
     }
 
     @Override
-    public String awaitReady(Duration timeout) {
+    public ProblemList awaitReady(Duration timeout) {
         try {
             cluster.awaitReady(timeout);
-            return "";
+            return ProblemList.NONE;
         } catch (ClusterStartException late) {
-            return String.valueOf(late.getMessage());
+            return ProblemList.of(String.valueOf(late.getMessage()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.lockstep.lab;
 
 import io.grpc.Channel;
+import io.lockstep.harness.process.ProblemList;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +29,8 @@ interface LabCluster extends AutoCloseable {
 
     Optional<Integer> leader();
 
-    /** Waits until every member answers and knows a leader. Returns the problem, or an empty string. */
-    String awaitReady(Duration timeout);
+    /** Waits until every member answers and knows a leader. Reports a problem if one does not. */
+    ProblemList awaitReady(Duration timeout);
 
     /** Partitions a member from the other members. Clients still reach it. */
     void cutOff(int node);

@@ -1,5 +1,6 @@
 package io.lockstep.lab;
 
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
@@ -123,9 +124,9 @@ final class LabFaultInjector {
     }
 
     private void awaitRecovery() {
-        String missing = labCluster.awaitReady(RECOVERY);
+        ProblemList missing = labCluster.awaitReady(RECOVERY);
         if (!missing.isEmpty()) {
-            throw new IllegalStateException("the cluster did not recover: " + missing);
+            throw new IllegalStateException("the cluster did not recover: " + missing.describe());
         }
     }
 

@@ -4,7 +4,7 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.server.LockstepServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,10 +64,12 @@ final class NamespaceLabCluster implements LabCluster {
     }
 
     @Override
-    public String awaitReady(Duration timeout) {
-        String missing = cluster.health().awaitReady(timeout); // returns early if a member has exited
+    public ProblemList awaitReady(Duration timeout) {
+        ProblemList missing = cluster.health().awaitReady(timeout); // returns early if a member has exited
         List<String> ended = cluster.unexpectedEvents();
-        return ended.isEmpty() ? missing : String.join(", ", ended) + ": see the logs in " + logFolder;
+        return ended.isEmpty()
+                ? missing
+                : ProblemList.of(String.join(", ", ended) + ": see the logs in " + logFolder);
     }
 
     @Override

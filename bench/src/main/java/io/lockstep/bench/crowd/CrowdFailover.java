@@ -5,6 +5,7 @@ import static io.lockstep.bench.compare.NumberFormatting.figure;
 import io.lockstep.bench.compare.SystemUnderTest;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.harness.cluster.LoopbackCluster;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,15 +59,15 @@ public final class CrowdFailover {
     }
 
     private Result run(int clients) throws IOException, InterruptedException {
-        String problem = "";
+        ProblemList problems = ProblemList.NONE;
         try {
             runSteps(clients);
         } catch (LoadFailedException | LoopbackCluster.Failure e) {
-            problem = step + ": " + String.valueOf(e.getMessage()).split("; its log", -1)[0];
+            problems = ProblemList.of(step + ": " + String.valueOf(e.getMessage()).split("; its log", -1)[0]);
         }
         Fleet.Losses losses = fleet.losses();
         losses.errors().forEach(progress);
-        return judge(secondsUntilBack, problem, losses, cluster.outOfMemory());
+        return judge(secondsUntilBack, problems, losses, cluster.outOfMemory());
     }
 
     private void runSteps(int clients) throws IOException, InterruptedException {
@@ -109,28 +110,28 @@ public final class CrowdFailover {
         return ProcessUsage.of(ProcessHandle.current()).cpuSeconds();
     }
 
-    /** @param problem why the run was given up, or empty */
-    static Result judge(List<Double> seconds, String problem, Fleet.Losses losses, int outOfMemory) {
+    /** @param problems why the run was given up; empty if it was completed */
+    static Result judge(List<Double> seconds, ProblemList problems, Fleet.Losses losses, int outOfMemory) {
         StringJoiner text = new StringJoiner("; ");
         if (!seconds.isEmpty()) {
             text.add(seconds.stream()
                     .map(each -> figure("%.1f", each))
                     .collect(Collectors.joining(", ", "back after ", " s")));
         }
-        if (!problem.isEmpty()) {
-            text.add("given up at " + problem);
+        if (!problems.isEmpty()) {
+            text.add("given up at " + problems.describe());
         }
         text.add(figure(
                 "%s%,d leases lost, %,d events missed, %,d repeated, %d members out of memory",
-                problem.isEmpty() ? "" : "until then ",
+                problems.isEmpty() ? "" : "until then ",
                 losses.leases(),
                 losses.missedEvents(),
                 losses.repeatedEvents(),
                 outOfMemory));
         long harm = losses.leases() + losses.missedEvents() + losses.repeatedEvents() + outOfMemory;
         return new Result(
-                problem.isEmpty() && harm == 0,
+                problems.isEmpty() && harm == 0,
                 text.toString(),
-                problem.isEmpty() ? Collections.max(seconds) : Double.POSITIVE_INFINITY);
+                problems.isEmpty() ? Collections.max(seconds) : Double.POSITIVE_INFINITY);
     }
 }

@@ -13,10 +13,10 @@ import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.disk.SlowSyncInjector;
 import io.lockstep.harness.network.SlowLinkInjector.Shape;
 import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -158,12 +158,14 @@ final class SlowCluster implements AutoCloseable {
 
     /** Ends all faults of disks and links, and waits until every member acknowledges a write. */
     void heal() {
-        List<String> problems = slowDisks.stream()
+        List<ProblemList> outcomes = slowDisks.stream()
                 .map(node -> cluster.injectors().slowSyncs().restore(node))
                 .toList();
         slowDisks.clear();
-        if (!problems.contains("")) { // one waiting member can keep the others from syncing
-            require(String.join(", ", problems));
+        // One delayed member is enough, because it can keep the others from syncing while it waits.
+        if (!outcomes.isEmpty() && outcomes.stream().noneMatch(ProblemList::isEmpty)) {
+            throw new LoadFailedException(
+                    outcomes.stream().map(ProblemList::describe).collect(Collectors.joining(", ")));
         }
         require(cluster.injectors().slowLinks().restore());
         endPartition();
@@ -255,7 +257,8 @@ final class SlowCluster implements AutoCloseable {
     }
 
     void requireNoCrash() {
-        require(String.join(", ", cluster.unexpectedEvents()));
+        List<String> events = cluster.unexpectedEvents();
+        require(ProblemList.unless(events.isEmpty(), String.join(", ", events)));
     }
 
     List<String> endpoints(List<Integer> nodes) {
@@ -288,12 +291,8 @@ final class SlowCluster implements AutoCloseable {
     }
 
     private static void require(ProblemList problems) {
-        require(problems.describe());
-    }
-
-    private static void require(String problem) {
-        if (!problem.isEmpty()) {
-            throw new LoadFailedException(problem);
+        if (!problems.isEmpty()) {
+            throw new LoadFailedException(problems.describe());
         }
     }
 

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.bench.http2.MessageDeframer;
+import io.lockstep.harness.process.ProblemList;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -76,15 +77,16 @@ class CrowdAccountingTest {
     @CsvSource({"0,0,0,0,true", "1,0,0,0,false", "0,1,0,0,false", "0,0,1,0,false", "0,0,0,1,false"})
     void failover_isMet_onlyWithoutAnyLoss(int leases, int missed, int repeated, int outOfMemory, boolean met) {
         Fleet.Losses losses = new Fleet.Losses(leases, missed, repeated, List.of());
-        CrowdFailover.Result result = CrowdFailover.judge(List.of(2.0, 3.5, 1.0), "", losses, outOfMemory);
+        CrowdFailover.Result result =
+                CrowdFailover.judge(List.of(2.0, 3.5, 1.0), ProblemList.NONE, losses, outOfMemory);
         assertThat(result.met()).isEqualTo(met);
         assertThat(result.worstSeconds()).isEqualTo(3.5);
     }
 
     @Test
     void failover_thatWasGivenUp_isMissedAndSaysSo() {
-        CrowdFailover.Result result =
-                CrowdFailover.judge(List.of(2.0), "the end: too slow", new Fleet.Losses(0, 0, 0, List.of()), 0);
+        CrowdFailover.Result result = CrowdFailover.judge(
+                List.of(2.0), ProblemList.of("the end: too slow"), new Fleet.Losses(0, 0, 0, List.of()), 0);
         assertThat(result.met()).isFalse();
         assertThat(result.worstSeconds()).isInfinite();
         assertThat(result.text()).startsWith("back after 2.0 s; given up at the end: too slow; until then 0 leases");

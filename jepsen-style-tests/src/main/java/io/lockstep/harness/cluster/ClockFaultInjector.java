@@ -1,6 +1,7 @@
 package io.lockstep.harness.cluster;
 
 import io.lockstep.harness.process.PreloadLibrary;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,8 +34,8 @@ public final class ClockFaultInjector {
         return library;
     }
 
-    /** Makes a member's monotonic clock run at this rate. Returns an empty string, or a problem if it does not. */
-    public String setRate(String member, double rate) {
+    /** Makes a member's monotonic clock run at this rate. Reports a problem if it does not. */
+    public ProblemList setRate(String member, double rate) {
         ByteBuffer control = library.control(member);
         control.putDouble(DRIFT, rate - 1);
         Wait.millis(MEASURE_MILLIS / 4); // until the member has read its clock
@@ -42,22 +43,22 @@ public final class ClockFaultInjector {
         long shown = control.getLong(SHOWN);
         Wait.millis(MEASURE_MILLIS);
         double seen = (double) (control.getLong(SHOWN) - shown) / (control.getLong(REAL) - real);
-        return Math.abs(seen - rate) <= TOLERANCE * rate
-                ? ""
-                : String.format("the clock of %s runs at %.3f instead of %.3f", member, seen, rate);
+        return ProblemList.unless(
+                Math.abs(seen - rate) <= TOLERANCE * rate,
+                String.format("the clock of %s runs at %.3f instead of %.3f", member, seen, rate));
     }
 
-    /** Shifts a member's wall clock. Returns an empty string, or a problem if the member does not read that clock. */
-    public String setWall(String member, Duration ahead) {
+    /** Shifts a member's wall clock. Reports a problem if the member does not read that clock. */
+    public ProblemList setWall(String member, Duration ahead) {
         ByteBuffer control = library.control(member);
         control.putLong(WALL_AHEAD, ahead.toNanos());
         long asked = control.getLong(WALL_ASKED);
         for (long waited = 0; waited < MEASURE_MILLIS * 5; waited += 10) {
             if (control.getLong(WALL_ASKED) > asked) {
-                return "";
+                return ProblemList.NONE;
             }
             Wait.millis(10);
         }
-        return member + " never reads the wall clock";
+        return ProblemList.of(member + " never reads the wall clock");
     }
 }

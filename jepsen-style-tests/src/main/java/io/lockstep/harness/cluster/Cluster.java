@@ -8,6 +8,7 @@ import io.lockstep.harness.network.PartitionableNetwork;
 import io.lockstep.harness.network.RelayNetwork;
 import io.lockstep.harness.process.ClusterFeature;
 import io.lockstep.harness.process.OrphanedRunCleaner;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.RequiredProgram;
 import io.lockstep.harness.process.ResultFileOwnership;
 import io.lockstep.harness.process.RunResources;
@@ -255,12 +256,12 @@ public final class Cluster implements AutoCloseable {
     /** Waits until every node knows a leader and the sites are connected. */
     public ProblemList awaitStart(Duration timeout) {
         long began = System.nanoTime();
-        String missing = health.awaitReady(timeout);
+        ProblemList missing = health.awaitReady(timeout);
         startAllowance = Duration.ofNanos(System.nanoTime() - began).multipliedBy(2);
         if (!missing.isEmpty() || standby == null) {
-            return ProblemList.of(missing);
+            return missing;
         }
-        return ProblemList.of(shares() ? SharingSitePair.of(this).begin(timeout) : standby.follow(timeout));
+        return shares() ? SharingSitePair.of(this).begin(timeout) : standby.follow(timeout);
     }
 
     /**
@@ -268,15 +269,14 @@ public final class Cluster implements AutoCloseable {
      * extended by the time that a restarted node needs to start.
      */
     public ProblemList awaitService(Duration timeout) {
-        String missing = health.awaitWrites(timeout.plus(startAllowance));
+        ProblemList missing = health.awaitWrites(timeout.plus(startAllowance));
         if (!missing.isEmpty() || standby == null) {
-            return ProblemList.of(missing);
+            return missing;
         }
         if (shares()) {
-            return ProblemList.of(SharingSitePair.of(this).awaitService(timeout));
+            return SharingSitePair.of(this).awaitService(timeout);
         }
-        String behind = standby.cluster().health().awaitReads(timeout);
-        return ProblemList.of(behind).prefixed("standby ");
+        return standby.cluster().health().awaitReads(timeout).prefixed("standby ");
     }
 
     /** Partitions a node from all others, in both directions. Earlier cuts end. */
@@ -293,13 +293,13 @@ public final class Cluster implements AutoCloseable {
         cut = Set.copyOf(links);
         network.cut(links);
         List<PartitionableNetwork.Link> open = network.notCut(links);
-        return open.isEmpty() ? ProblemList.NONE : ProblemList.of("packets still pass: " + open);
+        return ProblemList.unless(open.isEmpty(), "packets still pass: " + open);
     }
 
     public ProblemList healNetwork() {
         network.cut(List.of());
         cut = Set.of();
-        return network.isFullyConnected() ? ProblemList.NONE : ProblemList.of("something is still cut");
+        return ProblemList.unless(network.isFullyConnected(), "something is still cut");
     }
 
     /** Resets the connections between these nodes and their peers. The processes keep running. */
@@ -308,7 +308,7 @@ public final class Cluster implements AutoCloseable {
         for (int node : nodes) {
             any |= network.reset(node);
         }
-        return any ? ProblemList.NONE : ProblemList.of("no connection of nodes " + nodes + " was reset");
+        return ProblemList.unless(any, "no connection of nodes " + nodes + " was reset");
     }
 
     /** Resets those connections, and refuses new ones until {@link #acceptConnections}. To peers this looks like a crash. */
@@ -445,7 +445,7 @@ public final class Cluster implements AutoCloseable {
      * {@code millis}.
      */
     public ProblemList stopAtSteps(long millis, long seed) {
-        return ProblemList.of(readPauses.during(millis, seed));
+        return readPauses.during(millis, seed);
     }
 
     /** Returns how often members have paused at each stopping point inside a read. */

@@ -1,5 +1,6 @@
 package io.lockstep.harness.cluster;
 
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.ServerKind;
 import java.io.IOException;
@@ -83,19 +84,19 @@ public final class ClusterHealthPoller implements AutoCloseable {
         return added;
     }
 
-    /** Waits until every node knows a leader. Returns an empty string, or the nodes that don't. */
-    public String awaitReady(Duration timeout) {
+    /** Waits until every node knows a leader. The problem names the nodes that don't. */
+    public ProblemList awaitReady(Duration timeout) {
         return await(timeout, this::isReady, node -> false, "no leader or no answer");
     }
 
     /** Waits until every node acknowledges a write. Gives up early if a member reports the alarm CORRUPT. */
-    public String awaitWrites(Duration timeout) {
+    public ProblemList awaitWrites(Duration timeout) {
         return await(
                 timeout, node -> acknowledgesWrite(node, NodeProbe.TIMEOUT), this::isCorrupt, "no write acknowledged");
     }
 
     /** Waits until every node answers a linearizable read. A standby does so once it has caught up with its source. */
-    public String awaitReads(Duration timeout) {
+    public ProblemList awaitReads(Duration timeout) {
         return await(timeout, node -> probes.get(node - 1).answersRead(), this::isCorrupt, "no read answered");
     }
 
@@ -104,13 +105,13 @@ public final class ClusterHealthPoller implements AutoCloseable {
         return !awaitWriters(1, timeout, NodeProbe.TIMEOUT).isEmpty();
     }
 
-    /** Waits until each node of some majority has acknowledged a write. Returns an empty string, or the problem. */
-    public String awaitWritesOfMajority(Duration timeout, Duration writeTimeout) {
+    /** Waits until each node of some majority has acknowledged a write. Reports a problem if too few do. */
+    public ProblemList awaitWritesOfMajority(Duration timeout, Duration writeTimeout) {
         int majority = probes.size() / 2 + 1;
         Set<Integer> writers = awaitWriters(majority, timeout, writeTimeout);
-        return writers.size() >= majority
-                ? ""
-                : "only nodes " + writers + " acknowledged a write within " + timeout.toSeconds() + " s";
+        return ProblemList.unless(
+                writers.size() >= majority,
+                "only nodes " + writers + " acknowledged a write within " + timeout.toSeconds() + " s");
     }
 
     /** Returns the nodes that acknowledged a write. Gives up early if no majority runs, or a member is corrupt. */
@@ -151,27 +152,27 @@ public final class ClusterHealthPoller implements AutoCloseable {
         return status(node).filter(NodeStatus::corrupt).isPresent();
     }
 
-    private String await(Duration timeout, IntPredicate ready, IntPredicate corrupt, String without) {
+    private ProblemList await(Duration timeout, IntPredicate ready, IntPredicate corrupt, String without) {
         long deadline = System.nanoTime() + timeout.toNanos();
         Set<Integer> missing = new HashSet<>(nodes().boxed().toList());
         while (true) {
             missing.removeIf(ready::test);
             if (missing.isEmpty()) {
-                return "";
+                return ProblemList.NONE;
             }
             List<Integer> ended =
                     missing.stream().filter(node -> !isAlive.test(node)).toList();
             if (!ended.isEmpty()) {
-                return "exited unexpectedly: nodes " + ended;
+                return ProblemList.of("exited unexpectedly: nodes " + ended);
             }
             if (isLockedOut()) {
-                return without + ", as authentication is on";
+                return ProblemList.of(without + ", as authentication is on");
             }
             if (missing.stream().anyMatch(corrupt::test)) {
-                return without + ", as members were found to differ: nodes " + missing;
+                return ProblemList.of(without + ", as members were found to differ: nodes " + missing);
             }
             if (System.nanoTime() - deadline > 0) {
-                return without + " after " + timeout.toSeconds() + " s: nodes " + missing;
+                return ProblemList.of(without + " after " + timeout.toSeconds() + " s: nodes " + missing);
             }
             Wait.millis(POLL_MILLIS);
         }

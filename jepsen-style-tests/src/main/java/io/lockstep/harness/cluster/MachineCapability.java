@@ -10,6 +10,7 @@ import io.lockstep.harness.network.SlowLinkInjector;
 import io.lockstep.harness.process.ClusterFeature;
 import io.lockstep.harness.process.CpuLimitInjector;
 import io.lockstep.harness.process.PreloadLibrary;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.RequiredProgram;
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
@@ -68,20 +69,21 @@ public record MachineCapability(String name, boolean present, String detail) {
     }
 
     private interface Probe {
-        /** Returns the problem, or an empty string if the trial worked. */
-        String run() throws IOException;
+        /** Runs the trial, and returns the problems that it found. */
+        ProblemList run() throws IOException;
     }
 
     private static MachineCapability attempt(String name, Probe probe) {
         try {
-            String problem = probe.run();
-            return new MachineCapability(name, problem.isEmpty(), problem.isEmpty() ? "tried, works" : problem);
+            ProblemList problems = probe.run();
+            String detail = problems.isEmpty() ? "tried, works" : String.join("", problems.messages());
+            return new MachineCapability(name, problems.isEmpty(), detail);
         } catch (IOException | RuntimeException e) {
             return new MachineCapability(name, false, String.valueOf(e.getMessage()));
         }
     }
 
-    private static String probeHosts(RunResources run) throws IOException {
+    private static ProblemList probeHosts(RunResources run) throws IOException {
         RequiredProgram.require(RequiredProgram.of(List.of()));
         NamespaceNetwork network = new NamespaceNetwork(run, 2);
         network.up();
@@ -90,11 +92,11 @@ public record MachineCapability(String name, boolean present, String detail) {
         network.cut(links);
         List<PartitionableNetwork.Link> open = network.notCut(links);
         network.cut(List.of());
-        return open.isEmpty() ? "" : "packets pass a cut: " + open;
+        return ProblemList.unless(open.isEmpty(), "packets pass a cut: " + open);
     }
 
     /** Tries a packet delay. It uses the hosts that {@link #probeHosts} has created. */
-    private static String probeLinks(RunResources run) throws IOException {
+    private static ProblemList probeLinks(RunResources run) throws IOException {
         RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.LINKS)));
         PacketFaultInjector packetFaults = new PacketFaultInjector(run);
         packetFaults.insert(1);
@@ -102,37 +104,39 @@ public record MachineCapability(String name, boolean present, String detail) {
     }
 
     /** Tries a far link, and counts its bytes. It uses the hosts that {@link #probeHosts} has created. */
-    private static String probeSlowLinks(RunResources run) throws IOException {
+    private static ProblemList probeSlowLinks(RunResources run) throws IOException {
         RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.SLOW_LINKS)));
         SlowLinkInjector links = new SlowLinkInjector(run, 2);
         PeerTraffic traffic = new PeerTraffic(run, 2);
         SlowLinkInjector.Shape far = SlowLinkInjector.Shape.far(Duration.ofMillis(50));
         links.shape(1, 2, far);
-        String problems = links.verify(1, 2, far) + links.restore();
-        return problems.isEmpty() && traffic.bytesSent(1, 2) == 0 ? "the switch counts no bytes" : problems;
+        ProblemList problems = links.verify(1, 2, far).and(links.restore());
+        return problems.isEmpty()
+                ? ProblemList.unless(traffic.bytesSent(1, 2) != 0, "the switch counts no bytes")
+                : problems;
     }
 
-    private static String probeSlowSyncs(RunResources run) throws IOException {
+    private static ProblemList probeSlowSyncs(RunResources run) throws IOException {
         RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.RELAYS, ClusterFeature.SLOW_SYNCS)));
         SlowSyncInjector syncs = new SlowSyncInjector(run.path(), 1);
         syncs.delay(1, Duration.ofMillis(1));
         List<String> command = new ArrayList<>(syncs.commandPrefix(1));
         command.addAll(List.of("sync", run.path().toString()));
         Shell.Result result = Shell.attempt(command.toArray(String[]::new));
-        return result.ok() ? syncs.restore(1) : "a delayed sync failed: " + result.output();
+        return result.ok() ? syncs.restore(1) : ProblemList.of("a delayed sync failed: " + result.output());
     }
 
-    private static String probeCpuLimits(RunResources run) throws IOException {
+    private static ProblemList probeCpuLimits(RunResources run) throws IOException {
         RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.RELAYS, ClusterFeature.CPU_LIMITS)));
         List<String> command =
                 new ArrayList<>(CpuLimitInjector.install(run.path(), 1).get(0).commandPrefix());
         command.add("true");
         Shell.Result result = Shell.attempt(command.toArray(String[]::new));
-        return result.ok() ? "" : "a supervised command failed: " + result.output();
+        return ProblemList.unless(result.ok(), "a supervised command failed: " + result.output());
     }
 
     /** Tries to shift the wall clock of a process that keeps reading it. */
-    private static String probeClocks(RunResources run) throws IOException {
+    private static ProblemList probeClocks(RunResources run) throws IOException {
         RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.RELAYS, ClusterFeature.CLOCKS)));
         ClockFaultInjector clocks = new ClockFaultInjector(run.path());
         ProcessBuilder looks = new ProcessBuilder("sh", "-c", "while date; do sleep 0.05; done")
@@ -146,18 +150,18 @@ public record MachineCapability(String name, boolean present, String detail) {
         }
     }
 
-    private static String probeDisks(RunResources run) throws IOException {
+    private static ProblemList probeDisks(RunResources run) throws IOException {
         RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.RELAYS, ClusterFeature.DISKS)));
         LoopDeviceDisk disk = new LoopDeviceDisk(run.path(), "probe");
         disk.create();
         Path data = Files.createDirectories(disk.dataFolder());
         disk.beforeCut();
         disk.cutPower();
-        String problems = disk.restorePower() + disk.fill();
+        ProblemList problems = disk.restorePower().and(disk.fill());
         disk.freeSpace();
-        problems += disk.freeze();
+        problems = problems.and(disk.freeze());
         disk.thaw();
-        problems += disk.makeReadOnly();
+        problems = problems.and(disk.makeReadOnly());
         disk.repair();
         Files.deleteIfExists(data);
         return problems;

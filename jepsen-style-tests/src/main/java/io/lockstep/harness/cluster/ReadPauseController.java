@@ -1,5 +1,6 @@
 package io.lockstep.harness.cluster;
 
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,11 +63,11 @@ final class ReadPauseController {
 
     /**
      * Lets all members stop themselves for some time. The time is extended until members have stopped at every stopping
-     * point. Returns an empty string, or the problem.
+     * point. Reports a problem if no member stopped.
      *
      * @param seed decides how long each stop lasts
      */
-    String during(long millis, long seed) {
+    ProblemList during(long millis, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Map<String, Integer> before = counts();
         members.forEach(this::allow);
@@ -78,7 +79,7 @@ final class ReadPauseController {
         members.forEach(this::forbid);
         resumeStoppedMembers(random, System.nanoTime() + CALM_NANOS);
         Map<String, Integer> after = counts();
-        return after.equals(before) ? "no member stopped itself" : "";
+        return ProblemList.unless(!after.equals(before), "no member stopped itself");
     }
 
     private void allow(MemberProcess member) {

@@ -1,6 +1,7 @@
 package io.lockstep.harness.cluster;
 
 import io.grpc.StatusRuntimeException;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.PeerLink;
@@ -10,10 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Two sites that share each {@link SharedPrefix}. Methods that wait return an empty string, or the problem. */
+/** Two sites that share each {@link SharedPrefix}. Methods that wait report a problem on timeout. */
 public record SharingSitePair(SharingSite first, SharingSite second) {
     private static final int POLL_MILLIS = 200;
 
@@ -37,35 +36,35 @@ public record SharingSitePair(SharingSite first, SharingSite second) {
     }
 
     /** Shares the prefixes, and waits until the sites are connected. */
-    String begin(Duration timeout) {
-        String missing = second.cluster().health().awaitReady(timeout);
+    ProblemList begin(Duration timeout) {
+        ProblemList missing = second.cluster().health().awaitReady(timeout);
         if (missing.isEmpty()) {
             missing = await(timeout, () -> {
                 for (SharedPrefix prefix : SharedPrefix.values()) {
                     sites().forEach(site -> site.join(prefix, peerOf(site), Join.Keys.OWN));
                 }
-                return "";
+                return ProblemList.NONE;
             });
         }
         return missing.isEmpty() ? awaitService(timeout) : missing;
     }
 
-    /** Turns on the links of a site, which are off after a restore. Returns an empty string, or the problem. */
-    public static String heal(SharingSite site, Duration timeout) {
+    /** Turns on the links of a site, which are off after a restore. Reports a problem on timeout. */
+    public static ProblemList heal(SharingSite site, Duration timeout) {
         return await(timeout, () -> {
             List.of(SharedPrefix.values()).forEach(site::heal);
-            return "";
+            return ProblemList.NONE;
         });
     }
 
     /** Waits until the second site accepts writes, and the sites have exchanged their changes without any help. */
-    String awaitService(Duration timeout) {
-        String missing = second.cluster().health().awaitWrites(timeout);
-        return missing.isEmpty() ? awaitExchange(timeout, (site, prefix) -> {}) : "site b " + missing;
+    ProblemList awaitService(Duration timeout) {
+        ProblemList missing = second.cluster().health().awaitWrites(timeout);
+        return missing.isEmpty() ? awaitExchange(timeout, (site, prefix) -> {}) : missing.prefixed("site b ");
     }
 
     /** Waits until each site has merged all changes that the other one had when the wait began. */
-    public String awaitExchange(Duration timeout, Repair repair) {
+    public ProblemList awaitExchange(Duration timeout, Repair repair) {
         List<List<ShareStatus>> goal = new ArrayList<>();
         return await(timeout, () -> {
             List<List<ShareStatus>> now =
@@ -78,7 +77,7 @@ public record SharingSitePair(SharingSite first, SharingSite second) {
                     }
                 }
             }
-            String trouble = troubleIn(now);
+            ProblemList trouble = troubleIn(now);
             if (!trouble.isEmpty()) {
                 goal.clear(); // a repair may start a new history, with other sequence numbers
                 return trouble;
@@ -86,34 +85,34 @@ public record SharingSitePair(SharingSite first, SharingSite second) {
             if (goal.isEmpty()) {
                 goal.addAll(now);
             }
-            return Stream.of(lag(now.get(0), goal.get(1)), lag(now.get(1), goal.get(0)))
-                    .filter(problem -> !problem.isEmpty())
-                    .collect(Collectors.joining("; "));
+            ProblemList behind = lag(now.get(0), goal.get(1)).and(lag(now.get(1), goal.get(0)));
+            return ProblemList.unless(behind.isEmpty(), behind.describe()); // one problem, even if both sites lag
         });
     }
 
-    private static String troubleIn(List<List<ShareStatus>> sites) {
+    private static ProblemList troubleIn(List<List<ShareStatus>> sites) {
         for (ShareStatus status : sites.stream().flatMap(List::stream).toList()) {
             PeerLink link = status.getLinks(0);
             if (status.getShare().getStage() != Share.Stage.READY) {
-                return nameOf(status) + " is still " + status.getShare().getStage();
+                return ProblemList.of(
+                        nameOf(status) + " is still " + status.getShare().getStage());
             }
             if (link.getStopped() || !link.getConnected()) {
-                return nameOf(status) + " has no link: " + link.getProblem();
+                return ProblemList.of(nameOf(status) + " has no link: " + link.getProblem());
             }
         }
-        return "";
+        return ProblemList.NONE;
     }
 
-    private static String lag(List<ShareStatus> site, List<ShareStatus> peer) {
+    private static ProblemList lag(List<ShareStatus> site, List<ShareStatus> peer) {
         for (int prefix = 0; prefix < site.size(); prefix++) {
             var known = site.get(prefix).getShare().getPeers(0);
             Share wanted = peer.get(prefix).getShare();
             if (known.getOrigin() != wanted.getOrigin() || known.getCaughtUp() < wanted.getSequence()) {
-                return nameOf(site.get(prefix)) + " stays behind its peer";
+                return ProblemList.of(nameOf(site.get(prefix)) + " stays behind its peer");
             }
         }
-        return "";
+        return ProblemList.NONE;
     }
 
     private static String nameOf(ShareStatus status) {
@@ -121,17 +120,17 @@ public record SharingSitePair(SharingSite first, SharingSite second) {
                 + status.getShare().getSite();
     }
 
-    private static String await(Duration timeout, Supplier<String> attempt) {
+    private static ProblemList await(Duration timeout, Supplier<ProblemList> attempt) {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            String problem;
+            ProblemList problems;
             try {
-                problem = attempt.get();
+                problems = attempt.get();
             } catch (StatusRuntimeException e) {
-                problem = "a site does not answer: " + e.getMessage();
+                problems = ProblemList.of("a site does not answer: " + e.getMessage());
             }
-            if (problem.isEmpty() || System.nanoTime() - deadline > 0) {
-                return problem;
+            if (problems.isEmpty() || System.nanoTime() - deadline > 0) {
+                return problems;
             }
             Wait.millis(POLL_MILLIS);
         }

@@ -3,6 +3,7 @@ package io.lockstep.harness.cluster;
 import io.lockstep.client.ClientException;
 import io.lockstep.harness.network.InterSiteLink;
 import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,11 +58,9 @@ public final class StandbySite implements AutoCloseable {
         return siteLink;
     }
 
-    /**
-     * Makes the standby follow its source, and waits until it has caught up. Returns an empty string, or the problem.
-     */
-    String follow(Duration timeout) {
-        String missing = cluster.health().awaitReady(timeout);
+    /** Makes the standby follow its source, and waits until it has caught up. Reports a problem if it does not. */
+    ProblemList follow(Duration timeout) {
+        ProblemList missing = cluster.health().awaitReady(timeout);
         long deadline = System.nanoTime() + timeout.toNanos();
         while (missing.isEmpty()) {
             try {
@@ -70,7 +69,7 @@ public final class StandbySite implements AutoCloseable {
             } catch (ClientException e) {
                 boolean ended = cluster.nodes().stream().noneMatch(cluster::isAlive);
                 if (ended || System.nanoTime() - deadline > 0) {
-                    return "the standby does not follow: " + e.getMessage();
+                    return ProblemList.of("the standby does not follow: " + e.getMessage());
                 }
                 Wait.millis(RETRY_MILLIS);
             }

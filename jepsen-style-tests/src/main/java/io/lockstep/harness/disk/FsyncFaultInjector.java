@@ -1,6 +1,7 @@
 package io.lockstep.harness.disk;
 
 import io.lockstep.harness.process.PreloadLibrary;
+import io.lockstep.harness.process.ProblemList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -52,13 +53,13 @@ public final class FsyncFaultInjector {
         control.putLong(CRASH_AT, 1 + point.ordinal());
     }
 
-    /** Ends all faults of this member. Returns an empty string, or a problem if they affected no call. */
-    public String restore(String member) {
+    /** Ends all faults of this member. Reports a problem if they affected no call. */
+    public ProblemList restore(String member) {
         ByteBuffer control = library.control(member);
         control.putLong(FAILS, 0);
         control.putLong(CRASH_AT, 0);
         long met = control.getLong(MET);
         control.putLong(MET, 0);
-        return met > 0 ? "" : member + " made no fsync call during the fault";
+        return ProblemList.unless(met > 0, member + " made no fsync call during the fault");
     }
 }

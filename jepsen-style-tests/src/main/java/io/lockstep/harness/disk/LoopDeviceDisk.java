@@ -1,5 +1,6 @@
 package io.lockstep.harness.disk;
 
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
 import io.lockstep.harness.process.Wait;
@@ -83,9 +84,9 @@ public final class LoopDeviceDisk implements NodeDisk {
     /**
      * Mounts the disk again, which replays the journal. The node's process must have ended.
      *
-     * @return an empty string, or a problem if the canary files show that the power cut did not work
+     * @return a problem if the canary files show that the power cut did not work
      */
-    public String restorePower() throws IOException {
+    public ProblemList restorePower() throws IOException {
         RunResources.unmount(mount);
         mountImage();
         boolean saved = Files.exists(canary("saved"))
@@ -95,20 +96,20 @@ public final class LoopDeviceDisk implements NodeDisk {
         Files.deleteIfExists(canary("saved"));
         Files.deleteIfExists(canary("unsaved"));
         if (!saved) {
-            return "a synchronised file is gone on " + mount.getFileName();
+            return ProblemList.of("a synchronised file is gone on " + mount.getFileName());
         }
-        return unsaved ? "a file that was not synchronised survived on " + mount.getFileName() : "";
+        return ProblemList.unless(!unsaved, "a file that was not synchronised survived on " + mount.getFileName());
     }
 
-    /** Fills the disk. Returns an empty string, or a problem if space is left. */
-    public String fill() throws IOException {
+    /** Fills the disk. Reports a problem if space is left. */
+    public ProblemList fill() throws IOException {
         FileStore store = Files.getFileStore(mount);
         Shell.attempt("fallocate", "-l", String.valueOf(store.getUsableSpace()), filler(1));
         // fallocate leaves a few blocks, so write until the disk is full.
         Shell.attempt("dd", "if=/dev/zero", "of=" + filler(2), "bs=4096");
-        return store.getUsableSpace() < MAX_FREE_BYTES
-                ? ""
-                : "there is still space on " + mount.getFileName() + ": " + store.getUsableSpace();
+        long freeBytes = store.getUsableSpace();
+        return ProblemList.unless(
+                freeBytes < MAX_FREE_BYTES, "there is still space on " + mount.getFileName() + ": " + freeBytes);
     }
 
     public void freeSpace() throws IOException {
@@ -120,12 +121,12 @@ public final class LoopDeviceDisk implements NodeDisk {
         return mount.resolve("filler-" + number).toString();
     }
 
-    /** Blocks all writes until {@link #thaw}. Returns an empty string, or a problem if a test write does not block. */
-    public String freeze() throws IOException {
+    /** Blocks all writes until {@link #thaw}. Reports a problem if a test write does not block. */
+    public ProblemList freeze() throws IOException {
         hang();
         waiting = new ProcessBuilder("touch", mount.resolve(WAITED_FOR).toString()).start();
         Wait.millis(FROZEN_MILLIS);
-        return waiting.isAlive() ? "" : mount.getFileName() + " can still be written";
+        return ProblemList.unless(waiting.isAlive(), mount.getFileName() + " can still be written");
     }
 
     public void hang() {
@@ -140,16 +141,16 @@ public final class LoopDeviceDisk implements NodeDisk {
         }
     }
 
-    /** Triggers a file system error, so the kernel makes the disk read-only. Returns an empty string, or a problem. */
-    public String makeReadOnly() throws IOException {
+    /** Triggers a file system error, so the kernel makes the disk read-only. Reports a problem if it does not. */
+    public ProblemList makeReadOnly() throws IOException {
         String device = Shell.run("findmnt", "-n", "-o", "SOURCE", mount.toString());
         Path trigger = Path.of("/sys/fs/ext4", Path.of(device).getFileName().toString(), "trigger_fs_error");
         Files.writeString(trigger, "1");
         try {
             Files.delete(Files.createFile(mount.resolve("writable")));
-            return mount.getFileName() + " can still be written";
+            return ProblemList.of(mount.getFileName() + " can still be written");
         } catch (IOException readOnly) {
-            return "";
+            return ProblemList.NONE;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.lockstep.harness.disk;
 
 import io.lockstep.harness.process.NativeCode;
+import io.lockstep.harness.process.ProblemList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -49,11 +50,11 @@ public final class SlowSyncInjector {
         return controls.get(node - 1).getLong(DELAYED_CALLS);
     }
 
-    /** Ends a node's delay. Returns an empty string, or a problem if it affected no call. */
-    public String restore(int node) {
+    /** Ends a node's delay. Reports a problem if it affected no call. */
+    public ProblemList restore(int node) {
         delay(node, Duration.ZERO);
         long delayed = delayedCalls(node);
         controls.get(node - 1).putLong(DELAYED_CALLS, 0);
-        return delayed > 0 ? "" : "n" + node + " made no fsync call during the fault";
+        return ProblemList.unless(delayed > 0, "n" + node + " made no fsync call during the fault");
     }
 }

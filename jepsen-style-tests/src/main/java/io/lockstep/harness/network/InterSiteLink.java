@@ -2,6 +2,7 @@ package io.lockstep.harness.network;
 
 import static io.lockstep.harness.network.NamespaceNetwork.nft;
 
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
 import io.lockstep.harness.server.ServerKind;
@@ -81,44 +82,42 @@ public final class InterSiteLink {
         }
     }
 
-    /** Cuts the link. Returns an empty string, or a problem if packets still pass. */
-    public String cut() {
+    /** Cuts the link. Reports a problem if packets still pass. */
+    public ProblemList cut() {
         set("down");
-        return passes() ? "packets still pass between the sites" : "";
+        return ProblemList.unless(!passes(), "packets still pass between the sites");
     }
 
     /**
      * Drops the packets that one site sends to the other's client ports. Calls in the opposite direction still work.
-     * Returns an empty string, or a problem if a call gets through.
+     * Reports a problem if a call gets through.
      */
-    public String cutOneWay(boolean fromNear) {
+    public ProblemList cutOneWay(boolean fromNear) {
         RunResources from = fromNear ? near : far;
         RunResources to = fromNear ? far : near;
         int port = ServerKind.Address.CLIENT_PORT;
         nft(to, "add rule bridge cable calls ip saddr " + from.address(0) + "/24 tcp dport " + port + " drop\n");
         String connect = "exec 3<>/dev/tcp/" + to.address(1) + "/" + port;
-        return Shell.attempt("nsenter", from.inside("n1"), "timeout", "1", "bash", "-c", connect)
-                        .ok()
-                ? "calls still pass between the sites"
-                : "";
+        Shell.Result call = Shell.attempt("nsenter", from.inside("n1"), "timeout", "1", "bash", "-c", connect);
+        return ProblemList.unless(!call.ok(), "calls still pass between the sites");
     }
 
-    /** Delays packets by 40 ms in each direction. Returns an empty string, or a problem if no delay is measured. */
-    public String slowDown() throws IOException {
+    /** Delays packets by 40 ms in each direction. Reports a problem if no delay is measured. */
+    public ProblemList slowDown() throws IOException {
         return packetFaults.inject(NUMBER, PacketFaultInjector.PacketFault.DELAY, 1, far.address(1));
     }
 
-    /** Undoes any cut or delay. Returns an empty string, or a problem if no packet passes. */
-    public String restore() throws IOException {
+    /** Undoes any cut or delay. Reports a problem if no packet passes. */
+    public ProblemList restore() throws IOException {
         set("up");
         packetFaults.restore(NUMBER);
         List.of(near, far).forEach(run -> nft(run, "flush chain bridge cable calls\n"));
         for (int attempt = 0; attempt < RESTORE_ATTEMPTS; attempt++) {
             if (passes()) {
-                return "";
+                return ProblemList.NONE;
             }
         }
-        return "no packet passes between the sites";
+        return ProblemList.of("no packet passes between the sites");
     }
 
     private void set(String state) {

@@ -1,5 +1,6 @@
 package io.lockstep.harness.network;
 
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
 import io.lockstep.harness.process.Wait;
@@ -117,8 +118,8 @@ public final class PacketFaultInjector {
         }
     }
 
-    /** Makes a node's link misbehave. Returns an empty string, or a problem if pings show no effect. */
-    public String inject(int node, PacketFault fault) throws IOException {
+    /** Makes a node's link misbehave. Reports a problem if pings show no effect. */
+    public ProblemList inject(int node, PacketFault fault) throws IOException {
         return inject(node, fault, node, run.address(node == 1 ? 2 : 1));
     }
 
@@ -127,7 +128,7 @@ public final class PacketFaultInjector {
      *
      * @param from the node that pings {@code address} across the link, to verify the effect
      */
-    String inject(int link, PacketFault fault, int from, String address) throws IOException {
+    ProblemList inject(int link, PacketFault fault, int from, String address) throws IOException {
         sendCommands(link, fault.commands);
         String seen = Shell.attempt(
                         "nsenter",
@@ -144,7 +145,7 @@ public final class PacketFaultInjector {
                         "1000",
                         address)
                 .output();
-        return shows(fault, seen) ? "" : "no " + fault.name().toLowerCase(Locale.ROOT) + " on n" + from;
+        return ProblemList.unless(shows(fault, seen), "no " + fault.name().toLowerCase(Locale.ROOT) + " on n" + from);
     }
 
     private static boolean shows(PacketFault fault, String pings) {

@@ -1,5 +1,6 @@
 package io.lockstep.harness.network;
 
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
 import io.lockstep.harness.server.ServerKind;
@@ -85,11 +86,11 @@ public final class PeerTraffic {
         return sum("chain bridge peers dropped", "counter packets (\\d+)");
     }
 
-    /** Lets all connections pass again. Returns an empty string, or a problem if no packet was dropped. */
-    public String restore() {
+    /** Lets all connections pass again. Reports a problem if no packet was dropped. */
+    public ProblemList restore() {
         long dropped = droppedPackets();
         NamespaceNetwork.nft(run, "flush chain bridge peers dropped\n");
-        return dropped > 0 ? "" : "the dropped connection carried no packet";
+        return ProblemList.unless(dropped > 0, "the dropped connection carried no packet");
     }
 
     private static long number(MatchResult found, int group) {

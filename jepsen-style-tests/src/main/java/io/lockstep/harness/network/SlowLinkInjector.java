@@ -1,6 +1,7 @@
 package io.lockstep.harness.network;
 
 import io.lockstep.harness.process.NativeCode;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
 import java.io.IOException;
@@ -100,8 +101,8 @@ public final class SlowLinkInjector {
         return run.address(from) + " . " + run.address(to);
     }
 
-    /** Pings across a link. Returns an empty string, or a problem if it is cut, or faster than this shape allows. */
-    public String verify(int from, int to, Shape shape) {
+    /** Pings across a link. Reports a problem if it is cut, or faster than this shape allows. */
+    public ProblemList verify(int from, int to, Shape shape) {
         String host = run.inside("n" + from);
         // A full link drops packets, so ping repeats until it has one answer.
         Matcher fastest = FASTEST_PING.matcher(
@@ -109,16 +110,18 @@ public final class SlowLinkInjector {
                         .output());
         String ping = "a ping from n" + from + " to n" + to;
         if (!fastest.find()) {
-            return ping + " gets no answer";
+            return ProblemList.of(ping + " gets no answer");
         }
-        return Double.parseDouble(fastest.group(1)) >= shape.pingMillis()
-                ? ""
-                : ping + " takes only " + fastest.group(1) + " ms";
+        return ProblemList.unless(
+                Double.parseDouble(fastest.group(1)) >= shape.pingMillis(),
+                ping + " takes only " + fastest.group(1) + " ms");
     }
 
-    /** Makes all links fast again. Returns an empty string, or a problem if the slow links were dead instead. */
-    public String restore() {
+    /** Makes all links fast again. Reports a problem if the slow links were dead instead. */
+    public ProblemList restore() {
         NamespaceNetwork.nft(run, "flush set netdev slow links\n");
-        return delayer.isAlive() ? "" : "delay-packets has ended with code " + delayer.exitValue();
+        return delayer.isAlive()
+                ? ProblemList.NONE
+                : ProblemList.of("delay-packets has ended with code " + delayer.exitValue());
     }
 }

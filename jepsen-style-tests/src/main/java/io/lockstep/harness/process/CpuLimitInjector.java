@@ -59,18 +59,19 @@ public final class CpuLimitInjector {
         control.putLong(MILLICORES, millicores);
     }
 
-    /** Waits until a period begins under the limit. Returns an empty string, or the problem. */
-    public String verify() {
+    /** Waits until a period begins under the limit. Reports a problem if none does. */
+    public ProblemList verify() {
         long before = control.getLong(LIMITED_PERIODS);
-        return Wait.until(EFFECT, POLL_MILLIS, () -> control.getLong(LIMITED_PERIODS) > before)
-                ? ""
-                : "the CPU limit of " + member + " is not in effect";
+        return ProblemList.unless(
+                Wait.until(EFFECT, POLL_MILLIS, () -> control.getLong(LIMITED_PERIODS) > before),
+                "the CPU limit of " + member + " is not in effect");
     }
 
-    /** Ends the limit of a member that is alive, and waits for that. Returns an empty string, or the problem. */
-    public String restore() {
+    /** Ends the limit of a member that is alive, and waits for that. Reports a problem if it stays throttled. */
+    public ProblemList restore() {
         limit(0);
-        return Wait.until(EFFECT, POLL_MILLIS, () -> !isThrottled()) ? "" : member + " is still throttled";
+        return ProblemList.unless(
+                Wait.until(EFFECT, POLL_MILLIS, () -> !isThrottled()), member + " is still throttled");
     }
 
     /** Keeps the limit from continuing a paused process. Call it before sending SIGSTOP or SIGCONT. */

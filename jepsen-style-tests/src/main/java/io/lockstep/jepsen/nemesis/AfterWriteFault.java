@@ -2,9 +2,9 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.ClientPrograms;
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.cluster.ProgramCopy;
 import io.lockstep.harness.cluster.WriteTrap;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class AfterWriteFault implements AimedFault {
         if (hit == null) {
             return ProblemList.of("no copy changed a key while the fault waited");
         }
-        return ProblemList.of(kills && !hit.copy().crash() ? "the copy had ended" : "");
+        return ProblemList.unless(!kills || hit.copy().crash(), "the copy had ended");
     }
 
     @Override

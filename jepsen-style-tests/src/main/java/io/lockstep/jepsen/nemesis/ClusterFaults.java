@@ -9,8 +9,8 @@ import io.lockstep.client.Consistency;
 import io.lockstep.harness.cluster.AdminClient;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.disk.FsyncFaultInjector;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.NodeClient;
@@ -52,22 +52,22 @@ final class ClusterFaults {
 
     /**
      * Repeats an attempt until it succeeds, because a cluster that has just lost a member rejects many requests.
-     * Returns an empty string, or the text {@code otherwise} on timeout.
+     * Reports the problem {@code otherwise} on timeout.
      */
-    static String retryWithin(Duration timeout, String otherwise, Attempt attempt) {
+    static ProblemList retryWithin(Duration timeout, String otherwise, Attempt attempt) {
         long deadline = System.nanoTime() + timeout.toNanos();
         String why = "";
         while (System.nanoTime() - deadline < 0) {
             try {
                 if (attempt.run()) {
-                    return "";
+                    return ProblemList.NONE;
                 }
             } catch (StatusRuntimeException | ClientException | IOException e) {
                 why = ": " + e.getMessage();
             }
             Wait.millis(RETRY_MILLIS);
         }
-        return otherwise + why;
+        return ProblemList.of(otherwise + why);
     }
 
     /** Asks the node {@code other} whether {@code node} is in the list of members. */
@@ -98,7 +98,7 @@ final class ClusterFaults {
         return Fault.of(() -> gone.begin().and(apart.begin()), () -> apart.end().and(gone.end()));
     }
 
-    static String awaitEnd(Cluster cluster, int node) throws IOException {
+    static ProblemList awaitEnd(Cluster cluster, int node) throws IOException {
         return retryWithin(TIMEOUT, "n" + node + " is still running after its removal", () -> !cluster.isAlive(node));
     }
 
@@ -134,7 +134,7 @@ final class ClusterFaults {
     }
 
     /** @param other the node that receives the request */
-    static String remove(Cluster cluster, int other, int node, long member) throws IOException {
+    static ProblemList remove(Cluster cluster, int other, int node, long member) throws IOException {
         cluster.recordRemoval(node, System.nanoTime());
         return retryWithin(TIMEOUT, "n" + node + " was not removed", () -> {
             if (isMember(cluster, other, node)) {
@@ -150,17 +150,17 @@ final class ClusterFaults {
      * @param other the node that receives the request
      */
     static ProblemList rejoin(Cluster cluster, int other, int node) throws IOException {
-        String added = retryWithin(TIMEOUT, "n" + node + " was not added", () -> {
+        ProblemList added = retryWithin(TIMEOUT, "n" + node + " was not added", () -> {
             if (!isMember(cluster, other, node)) {
                 cluster.admin(other).ask(client -> client.cluster().add(List.of(cluster.peerUrl(node)), false));
             }
             return true;
         });
         cluster.join(node);
-        return ProblemList.of(added, awaitLeader(cluster, node), awaitVotes(cluster));
+        return added.and(awaitLeader(cluster, node)).and(awaitVotes(cluster));
     }
 
-    static String awaitLeader(Cluster cluster, int node) {
+    static ProblemList awaitLeader(Cluster cluster, int node) {
         return retryWithin(
                 Nemesis.RECOVERY,
                 "n" + node + " finds no leader",
@@ -171,7 +171,7 @@ final class ClusterFaults {
     }
 
     /** Waits until all new members are voters. etcd lacks the metric for this, but makes them voters at once. */
-    static String awaitVotes(Cluster cluster) {
+    static ProblemList awaitVotes(Cluster cluster) {
         return retryWithin(Nemesis.RECOVERY, "a new member has no vote", () -> {
             Optional<Integer> leader = cluster.health().leader();
             return leader.isPresent() && metric(cluster, leader.get(), CHANGING) == 0;
@@ -196,7 +196,7 @@ final class ClusterFaults {
                 int leader = FaultTarget.leader(cluster);
                 int next = 1 + leader % cluster.size();
                 long member = member(cluster, next);
-                return ProblemList.of(retryWithin(TIMEOUT, "n" + next + " does not lead", () -> {
+                return retryWithin(TIMEOUT, "n" + next + " does not lead", () -> {
                     if (cluster.health().leader().equals(Optional.of(next))) {
                         return true;
                     }
@@ -204,7 +204,7 @@ final class ClusterFaults {
                             .ask(client -> client.maintenance()
                                     .moveLeader(client.endpoints().get(0), member));
                     return false;
-                }));
+                });
             }
 
             @Override
@@ -230,7 +230,7 @@ final class ClusterFaults {
         return Fault.of(
                 () -> {
                     List<Long> revisions = new ArrayList<>();
-                    String silent = retryWithin(TIMEOUT, "not every node has a history to compact", () -> {
+                    ProblemList silent = retryWithin(TIMEOUT, "not every node has a history to compact", () -> {
                         revisions.clear();
                         nodes.forEach(node -> cluster.health()
                                 .status(node)
@@ -240,16 +240,14 @@ final class ClusterFaults {
                         return revisions.size() == nodes.size();
                     });
                     if (!silent.isEmpty()) {
-                        return ProblemList.of(silent);
+                        return silent;
                     }
                     Wait.millis(HEARD_MILLIS);
                     int leader = FaultTarget.leader(cluster);
                     long revision = lastDeletion(cluster, leader, Collections.min(revisions));
                     cluster.compact(leader, revision);
                     boolean gone = isCompacted(cluster.admin(leader), revision - 1);
-                    return gone
-                            ? ProblemList.NONE
-                            : ProblemList.of("revision " + (revision - 1) + " can still be read");
+                    return ProblemList.unless(gone, "revision " + (revision - 1) + " can still be read");
                 },
                 () -> ProblemList.NONE);
     }
@@ -372,13 +370,13 @@ final class ClusterFaults {
             long behind =
                     cluster.health().status(node).map(NodeStatus::logIndex).orElse(0L);
             Wait.millis(millis);
-            return ProblemList.of(retryWithin(TIMEOUT, "too little was written for a snapshot", () -> {
+            return retryWithin(TIMEOUT, "too little was written for a snapshot", () -> {
                 Optional<Integer> leader = cluster.health().leader();
                 leader.ifPresent(other -> cluster.health().padLog(other, PADDING, 0));
                 return leader.flatMap(cluster.health()::status)
                         .filter(status -> status.logIndex() >= behind + snapshots.entries())
                         .isPresent();
-            }));
+            });
         }
 
         @Override
@@ -391,7 +389,7 @@ final class ClusterFaults {
             return apart.end().and(awaitInstalled());
         }
 
-        final String awaitInstalled() throws IOException {
+        final ProblemList awaitInstalled() throws IOException {
             return retryWithin(
                     TIMEOUT,
                     "n" + node + " came back without a snapshot",

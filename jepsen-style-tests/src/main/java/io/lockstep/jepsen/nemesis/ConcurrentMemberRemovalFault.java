@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.ThreadPerTaskExecutor;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
@@ -56,13 +56,13 @@ final class ConcurrentMemberRemovalFault implements Fault {
                 removals.put(node, client.cluster().remove(member).handle((response, failure) -> outcomeOf(failure))));
         CompletableFuture.allOf(removals.values().toArray(CompletableFuture<?>[]::new))
                 .thenRunAsync(client::close, new ThreadPerTaskExecutor());
-        String problem = awaitRefusal();
+        ProblemList problems = awaitRefusal();
         removals.forEach((node, removal) -> {
             if (removal.getNow(Removal.OPEN) != Removal.REFUSED) {
                 cluster.recordRemoval(node, sentNanos);
             }
         });
-        return ProblemList.of(problem).and(apart.begin());
+        return problems.and(apart.begin());
     }
 
     private static Removal outcomeOf(@Nullable Throwable failure) {
@@ -80,14 +80,14 @@ final class ConcurrentMemberRemovalFault implements Fault {
      * Waits until one removal is refused, which means that the other one was accepted. If the second request arrives
      * late, both are accepted and the fault has no effect.
      */
-    private String awaitRefusal() {
+    private ProblemList awaitRefusal() {
         for (int waited = 0; waited < REFUSED_WITHIN_MILLIS; waited++) {
             if (removals.values().stream().anyMatch(removal -> removal.getNow(Removal.OPEN) == Removal.REFUSED)) {
-                return "";
+                return ProblemList.NONE;
             }
             Wait.millis(1);
         }
-        return "neither of two removals was refused";
+        return ProblemList.of("neither of two removals was refused");
     }
 
     /**
@@ -99,10 +99,10 @@ final class ConcurrentMemberRemovalFault implements Fault {
         ProblemList problems = apart.end();
         for (int node : removals.keySet()) {
             if (problems.isEmpty()) {
-                problems = ProblemList.of(ClusterFaults.remove(cluster, asked, node, members.getOrDefault(node, 0L)));
+                problems = ClusterFaults.remove(cluster, asked, node, members.getOrDefault(node, 0L));
             }
             if (problems.isEmpty()) {
-                problems = ProblemList.of(ClusterFaults.awaitEnd(cluster, node));
+                problems = ClusterFaults.awaitEnd(cluster, node);
             }
             if (problems.isEmpty()) {
                 problems = ClusterFaults.rejoin(cluster, asked, node);

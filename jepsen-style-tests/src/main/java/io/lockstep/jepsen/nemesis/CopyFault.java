@@ -4,8 +4,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.harness.cluster.ClientPrograms;
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.cluster.ProgramCopy;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.nemesis.LeaseSurvey.LeasedKey;
 import io.lockstep.proto.text.ShellQuoting;
@@ -90,7 +90,7 @@ final class CopyFault implements AimedFault {
         Optional<ProgramCopy> any = choose(programs.running());
         any.ifPresent(this::hit);
         survey();
-        return ProblemList.of(any.filter(ProgramCopy::isRunning).isPresent() ? "" : "the copy had ended");
+        return ProblemList.unless(any.filter(ProgramCopy::isRunning).isPresent(), "the copy had ended");
     }
 
     private boolean hitHolder(List<LeasedKey> holders) {

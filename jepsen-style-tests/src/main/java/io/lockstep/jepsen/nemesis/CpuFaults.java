@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

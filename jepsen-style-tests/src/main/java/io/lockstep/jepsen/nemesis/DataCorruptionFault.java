@@ -3,7 +3,7 @@ package io.lockstep.jepsen.nemesis;
 import io.grpc.StatusRuntimeException;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.jepsen.client.NodeClient;
 import java.io.File;
 import java.io.IOException;
@@ -109,7 +109,7 @@ final class DataCorruptionFault implements Fault {
         for (int node : nodes) {
             Optional<Path> file = fileOf(node);
             if (file.isEmpty()) {
-                problems = problems.and("no data in " + part.folder + " of n" + node);
+                problems = problems.and(ProblemList.of("no data in " + part.folder + " of n" + node));
             } else {
                 damagedNodes.add(new DamagedNode(node, members.getOrDefault(node, 0L), corrupt(node, file.get())));
             }
@@ -121,7 +121,8 @@ final class DataCorruptionFault implements Fault {
         ProblemList problems = cluster.start(nodes);
         cluster.allowExit(nodes);
         for (int node : nodes) {
-            String stuck = ClusterFaults.retryWithin(TIMEOUT, "n" + node + " neither finds a leader nor exits", () -> {
+            String otherwise = "n" + node + " neither finds a leader nor exits";
+            ProblemList stuck = ClusterFaults.retryWithin(TIMEOUT, otherwise, () -> {
                 if (!cluster.isAlive(node)) {
                     refused.add(node);
                 }
@@ -206,7 +207,7 @@ final class DataCorruptionFault implements Fault {
      * Compares a damaged node with a healthy one. The damaged node may fail to read its keys, but must not return wrong
      * ones.
      */
-    private String readAll(int node) throws IOException {
+    private ProblemList readAll(int node) throws IOException {
         int other = cluster.nodes().stream()
                 .filter(healthy -> !nodes.contains(healthy))
                 .filter(healthy -> cluster.health()

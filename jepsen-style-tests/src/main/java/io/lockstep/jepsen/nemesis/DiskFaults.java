@@ -4,7 +4,7 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.client.ClientException;
 import io.lockstep.harness.cluster.AdminClient;
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
@@ -54,7 +54,7 @@ final class DiskFaults {
     /**
      * Clears the alarm NOSPACE. It stays until an operator clears it, and is raised again while a member has no space.
      */
-    private static String disarm(Cluster cluster) {
+    private static ProblemList disarm(Cluster cluster) {
         for (int attempt = 0; attempt < DISARM_ATTEMPTS; attempt++) {
             Wait.millis(DISARM_RETRY_MILLIS);
             AdminClient admin = cluster.admin(1 + attempt % cluster.size());
@@ -63,14 +63,14 @@ final class DiskFaults {
                 List<AlarmMember> alarms =
                         admin.ask(client -> client.maintenance().alarms()).getAlarmsList();
                 if (ready && alarms.isEmpty()) {
-                    return "";
+                    return ProblemList.NONE;
                 }
                 alarms.forEach(alarm -> admin.ask(client -> client.maintenance().disarm(alarm)));
             } catch (ClientException e) {
                 // The members have only just restarted, so try again.
             }
         }
-        return "the alarms could not be cleared after the disk had space again";
+        return ProblemList.of("the alarms could not be cleared after the disk had space again");
     }
 
     static Fault frozen(Cluster cluster, List<Integer> nodes) {

@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.history.Promotion;
 import io.lockstep.jepsen.history.SiteRestore;

@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.cluster.ProgramCopy;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.history.Promotion;
 import io.lockstep.jepsen.history.SiteRestore;
@@ -135,9 +135,9 @@ public final class Nemesis {
         }
         listener.onEdge(step.kind(), began);
         problems = problems.and(Fault.attempt(() -> fault.sustain(step.lastingMillis())));
-        String outage = step.kind().leavesQuorum()
+        ProblemList outage = step.kind().leavesQuorum()
                 ? cluster.health().awaitWritesOfMajority(RECOVERY, step.kind().writeTimeout())
-                : "";
+                : ProblemList.NONE;
         if (outage.isEmpty() && step.kind().leavesQuorum() && !hasAwaitedClient) {
             awaitClientWrite(began);
         }
@@ -155,7 +155,8 @@ public final class Nemesis {
             names = "copy " + nodes.get(0);
         }
         String detail = effective ? names + fault.detail() : problems.describe();
-        return new FaultRecord(step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage);
+        return new FaultRecord(
+                step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage.describe());
     }
 
     /**

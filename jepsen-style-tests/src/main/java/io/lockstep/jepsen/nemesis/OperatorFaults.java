@@ -2,8 +2,8 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeBackup;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.cluster.SharingSitePair;
+import io.lockstep.harness.process.ProblemList;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +54,7 @@ final class OperatorFaults {
             int survivor = NodeBackup.newestOfStopped(cluster).node();
             List<Integer> alone = List.of(survivor);
             cluster.start(survivor, Map.of("--force-new-cluster", "true"));
-            ProblemList problems = ProblemList.of(ClusterFaults.awaitLeader(cluster, survivor));
+            ProblemList problems = ClusterFaults.awaitLeader(cluster, survivor);
             // Restart the node without --force-new-cluster. Otherwise that flag would have no effect the next time.
             problems = problems.and(cluster.stop(alone))
                     .and(cluster.start(alone))
@@ -85,14 +85,14 @@ final class OperatorFaults {
                     return problems;
                 },
                 () -> {
-                    String ready = cluster.health().awaitReady(Nemesis.RECOVERY);
+                    ProblemList ready = cluster.health().awaitReady(Nemesis.RECOVERY);
                     members(cluster, nodes).forEach((node, member) -> {
                         cluster.recordJoin(node);
                         if (member.equals(members.get(node))) {
                             cluster.recordViolation("n" + node + " came back without its data as the same member");
                         }
                     });
-                    return ProblemList.of(ready, ClusterFaults.awaitVotes(cluster));
+                    return ready.and(ClusterFaults.awaitVotes(cluster));
                 });
     }
 
@@ -123,9 +123,9 @@ final class OperatorFaults {
 
             @Override
             public ProblemList end() throws IOException {
-                String outage = cluster.health().awaitWrites(Nemesis.RECOVERY);
+                ProblemList outage = cluster.health().awaitWrites(Nemesis.RECOVERY);
                 if (!outage.isEmpty()) {
-                    cluster.recordViolation("with the settings " + changes + ": " + outage);
+                    cluster.recordViolation("with the settings " + changes + ": " + outage.describe());
                 } else if (!members(cluster, nodes).equals(members)) {
                     cluster.recordViolation("with the settings " + changes + " a node became another member");
                 }

@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.disk.FsyncFaultInjector;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,19 +74,19 @@ final class ProcessFaults {
                 () -> {
                     cluster.allowExit(nodes);
                     nodes.forEach(node -> cluster.injectors().fsyncFaults().crash(cluster.name(node), point));
-                    return ProblemList.of(awaitCrash(cluster, nodes, point));
+                    return awaitCrash(cluster, nodes, point);
                 },
                 () -> restoreSyncs(cluster, nodes).and(cluster.start(nodes)));
     }
 
-    static String awaitCrash(Cluster cluster, List<Integer> nodes, FsyncFaultInjector.CrashPoint point) {
+    static ProblemList awaitCrash(Cluster cluster, List<Integer> nodes, FsyncFaultInjector.CrashPoint point) {
         for (long waited = 0; nodes.stream().anyMatch(cluster::isAlive); waited += 10) {
             if (waited > CRASH_MILLIS) {
-                return "not all of nodes " + nodes + " reached the crash point " + point;
+                return ProblemList.of("not all of nodes " + nodes + " reached the crash point " + point);
             }
             Wait.millis(10);
         }
-        return "";
+        return ProblemList.NONE;
     }
 
     static ProblemList restoreSyncs(Cluster cluster, List<Integer> nodes) throws IOException {

@@ -7,9 +7,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
 import io.lockstep.harness.cluster.ProbeLoad;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.network.PartitionableNetwork.Link;
 import io.lockstep.harness.process.BackgroundThreadGroup;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
@@ -174,7 +174,8 @@ final class ProgressMeter implements Fault {
                 busiestLinkTo(node -> !slow.contains(node)),
                 snapshots() != snapshotsBefore);
         measured = List.of(new FaultProgress(kind, beganNanos, terms, leases, traffic, probes));
-        return problems.and(leases.size() == cluster.size() ? "" : "a keep-alive got no answer after the fault");
+        return problems.and(
+                ProblemList.unless(leases.size() == cluster.size(), "a keep-alive got no answer after the fault"));
     }
 
     /** Returns the highest term that a member reports. On a busy machine, all may miss the first request. */

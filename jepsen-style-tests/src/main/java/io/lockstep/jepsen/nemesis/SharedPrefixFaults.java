@@ -1,10 +1,10 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.cluster.SharingSite;
 import io.lockstep.harness.cluster.SharingSitePair;
 import io.lockstep.harness.network.InterSiteLink;
+import io.lockstep.harness.process.ProblemList;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,8 +32,7 @@ final class SharedPrefixFaults {
     /** One site can't pull, while the other one still can. */
     static Fault oneWay(Cluster cluster, List<Integer> nodes, int pick) {
         InterSiteLink siteLink = cluster.standby().siteLink();
-        return Fault.of(
-                () -> ProblemList.of(siteLink.cutOneWay(pick % 2 == 0)), () -> ProblemList.of(siteLink.restore()));
+        return Fault.of(() -> siteLink.cutOneWay(pick % 2 == 0), siteLink::restore);
     }
 
     /** The wall clocks of one site are ahead or behind. */
@@ -57,14 +56,15 @@ final class SharedPrefixFaults {
         Fault behind = ProcessFaults.wall(FAR_APART.plusMillis(acceptedMillis).negated())
                 .on(site.cluster(), site.cluster().nodes());
         InterSiteLink siteLink = cluster.standby().siteLink();
-        return Fault.of(() -> ProblemList.of(siteLink.cut()).and(behind.begin()), () -> {
+        return Fault.of(() -> siteLink.cut().and(behind.begin()), () -> {
             AtomicBoolean stopped = new AtomicBoolean();
-            String repaired = siteLink.restore();
-            String exchanged = sharing.awaitExchange(Nemesis.RECOVERY, (refusing, prefix) -> {
+            ProblemList repaired = siteLink.restore();
+            ProblemList exchanged = sharing.awaitExchange(Nemesis.RECOVERY, (refusing, prefix) -> {
                 stopped.set(true);
                 refusing.acceptClock(prefix, sharing.peerOf(refusing));
             });
-            return ProblemList.of(repaired, exchanged, stopped.get() ? "" : "the link did not stop")
+            return repaired.and(exchanged)
+                    .and(ProblemList.unless(stopped.get(), "the link did not stop"))
                     .and(behind.end());
         });
     }

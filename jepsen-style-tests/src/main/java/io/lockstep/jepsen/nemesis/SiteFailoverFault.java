@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.history.Promotion;
 import io.lockstep.proto.site.SiteRecord;
@@ -92,13 +92,13 @@ final class SiteFailoverFault implements Fault {
 
     @Override
     public ProblemList begin() throws IOException {
-        ProblemList problems = ProblemList.of(sites.standby().siteLink().cut());
+        ProblemList problems = sites.standby().siteLink().cut();
         Wait.millis(AHEAD_MILLIS);
         if (dead) {
             problems = problems.and(cluster.kill(cluster.nodes()))
                     .and(sites.standby().siteLink().restore());
         }
-        String promoted = ClusterFaults.retryWithin(Nemesis.RECOVERY, "the standby was not promoted", () -> {
+        ProblemList promoted = ClusterFaults.retryWithin(Nemesis.RECOVERY, "the standby was not promoted", () -> {
             sentNanos = Math.min(sentNanos, System.nanoTime());
             if (StandbyFaults.role(standby) != Role.LEADS) {
                 SiteSwitchClient.of(standby).lead(true);
@@ -108,7 +108,7 @@ final class SiteFailoverFault implements Fault {
         SiteRecord record = StandbyFaults.status(standby).getRecord();
         sharedRevision = record.getSharedRevision();
         skipped = record.getFirstRevision() - sharedRevision - 1;
-        return problems.and(promoted, standby.health().awaitWrites(Nemesis.RECOVERY));
+        return problems.and(promoted).and(standby.health().awaitWrites(Nemesis.RECOVERY));
     }
 
     @Override
@@ -134,26 +134,26 @@ final class SiteFailoverFault implements Fault {
     private ProblemList comeBack() throws IOException {
         ProblemList reachable = dead
                 ? cluster.start(cluster.nodes())
-                : ProblemList.of(sites.standby().siteLink().restore());
-        String superseded = ClusterFaults.retryWithin(
+                : sites.standby().siteLink().restore();
+        ProblemList superseded = ClusterFaults.retryWithin(
                 Nemesis.RECOVERY,
                 "the old primary does not notice the failover",
                 () -> StandbyFaults.role(cluster) == Role.SUPERSEDED);
         endedNanos = System.nanoTime();
         Wait.millis(StandbyFaults.HEARD_MILLIS);
-        String listed =
+        ProblemList listed =
                 ClusterFaults.retryWithin(Nemesis.RECOVERY, "the old primary does not list the lost changes", () -> {
                     lost = LostChangesReader.read(
                             cluster.siteAdmin(), sharedRevision + 1, StandbyFaults.revision(cluster));
                     return true;
                 });
-        String follows = ClusterFaults.retryWithin(Nemesis.RECOVERY, "the old primary does not follow", () -> {
+        ProblemList follows = ClusterFaults.retryWithin(Nemesis.RECOVERY, "the old primary does not follow", () -> {
             if (StandbyFaults.role(cluster) != Role.FOLLOWS) {
                 cluster.siteAdmin().ask(client -> client.sites().follow(standby.endpoints(), true));
             }
             return true;
         });
-        String caughtUp = cluster.health().awaitReads(Nemesis.RECOVERY);
+        ProblemList caughtUp = cluster.health().awaitReads(Nemesis.RECOVERY);
         followsNanos = System.nanoTime();
         return reachable.and(superseded).and(listed).and(follows).and(caughtUp);
     }

@@ -7,7 +7,7 @@ import io.lockstep.harness.cluster.ClientPortFirewall;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeBackup;
 import io.lockstep.harness.cluster.NodeProbe;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.io.IOException;
@@ -50,12 +50,12 @@ final class SiteOperatorFaults {
             AdminClient admin =
                     new AdminClient(standby.host(1) + ":" + ClientPortFirewall.OPERATOR_PORT, AdminClient.SITE_TIMEOUT);
             try {
-                String follows =
+                ProblemList follows =
                         ClusterFaults.retryWithin(Nemesis.RECOVERY, "the empty standby does not follow", () -> {
                             admin.ask(client -> client.sites().follow(cluster.endpoints(), false));
                             return true;
                         });
-                problems = ProblemList.of(follows).and(awaitReadsOfOperator(standby));
+                problems = follows.and(awaitReadsOfOperator(standby));
             } finally {
                 new ClientPortFirewall(standby).open();
             }
@@ -100,7 +100,7 @@ final class SiteOperatorFaults {
         Cluster standby = cluster.standby().cluster();
         ClientPortFirewall firewall = new ClientPortFirewall(cluster);
         return Fault.of(
-                () -> ProblemList.of(ClusterFaults.retryWithin(Nemesis.RECOVERY, "a site does not yield", () -> {
+                () -> ClusterFaults.retryWithin(Nemesis.RECOVERY, "a site does not yield", () -> {
                     if (StandbyFaults.role(cluster) == Role.LEADS) {
                         // A site refuses to yield to a standby that has lost contact. So each attempt first lets the
                         // standby reconnect, and blocks it just before the request.
@@ -112,19 +112,19 @@ final class SiteOperatorFaults {
                         leader.yieldTo(successor);
                     }
                     return true;
-                })),
+                }),
                 () -> {
                     try {
-                        return ProblemList.of(abort(cluster, standby));
+                        return abort(cluster, standby);
                     } finally {
                         firewall.open();
                     }
                 });
     }
 
-    private static String abort(Cluster cluster, Cluster standby) {
+    private static ProblemList abort(Cluster cluster, Cluster standby) {
         if (StandbyFaults.role(cluster) == Role.LEADS || StandbyFaults.role(standby) == Role.LEADS) {
-            return "no switch was under way";
+            return ProblemList.of("no switch was under way");
         }
         try (KvClient here = clientOf(cluster);
                 KvClient there = clientOf(standby)) {

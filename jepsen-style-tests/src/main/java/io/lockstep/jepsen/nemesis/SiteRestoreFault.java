@@ -2,11 +2,11 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeBackup;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.cluster.SharedPrefix;
 import io.lockstep.harness.cluster.SharingSite;
 import io.lockstep.harness.cluster.SharingSitePair;
 import io.lockstep.harness.network.InterSiteLink;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.jepsen.history.SiteRestore;
 import io.lockstep.proto.share.Join;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class SiteRestoreFault implements Fault {
 
     @Override
     public ProblemList begin() throws IOException {
-        ProblemList problems = ProblemList.of(sharing.awaitExchange(Nemesis.RECOVERY, (refused, prefix) -> {}));
+        ProblemList problems = sharing.awaitExchange(Nemesis.RECOVERY, (refused, prefix) -> {});
         if (problems.isEmpty()) {
             backup = NodeBackup.ofRunning(site.cluster(), FaultTarget.leader(site.cluster()));
         }
@@ -52,16 +52,15 @@ final class SiteRestoreFault implements Fault {
             return ProblemList.of("no backup was made");
         }
         Cluster cluster = site.cluster();
-        String cut = siteLink.cut();
+        ProblemList cut = siteLink.cut();
         droppedVersions = site.status().stream()
                 .mapToLong(status -> status.getShare().getDroppedVersions())
                 .sum();
-        ProblemList problems = ProblemList.of(cut)
-                .and(cluster.kill(cluster.nodes()))
+        ProblemList problems = cut.and(cluster.kill(cluster.nodes()))
                 .and(siteLink.restore())
                 .and(OperatorFaults.restore(cluster, backup, List.of()))
                 .and(SharingSitePair.heal(site, Nemesis.RECOVERY));
-        String behind = sharing.awaitExchange(Nemesis.RECOVERY, this::joinAsCopy);
+        ProblemList behind = sharing.awaitExchange(Nemesis.RECOVERY, this::joinAsCopy);
         if (behind.isEmpty()) {
             toNanos = System.nanoTime();
         }

@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.network.PeerTraffic;
 import io.lockstep.harness.network.PeerTraffic.Connection;
 import io.lockstep.harness.network.SlowLinkInjector;
 import io.lockstep.harness.network.SlowLinkInjector.Shape;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
@@ -50,7 +50,7 @@ final class SlowFaults {
                     links.shape(node, other, shape);
                     return links.verify(node, other, shape);
                 }),
-                () -> ProblemList.of(links.restore()));
+                links::restore);
     }
 
     /** The clients write too little to fill a thin link, so the follower first misses a backlog of large entries. */
@@ -81,7 +81,7 @@ final class SlowFaults {
         };
     }
 
-    private static String writeBacklog(Cluster cluster) {
+    private static ProblemList writeBacklog(Cluster cluster) {
         long deadline = System.nanoTime() + Nemesis.RECOVERY.toNanos();
         int written = 0;
         while (written < BACKLOG_ENTRIES && System.nanoTime() - deadline < 0) {
@@ -92,9 +92,9 @@ final class SlowFaults {
                     .orElse(0);
             Wait.millis(POLL_MILLIS);
         }
-        return written == BACKLOG_ENTRIES
-                ? ""
-                : "the leader accepted only " + written + " of " + BACKLOG_ENTRIES + " large entries";
+        return ProblemList.unless(
+                written == BACKLOG_ENTRIES,
+                "the leader accepted only " + written + " of " + BACKLOG_ENTRIES + " large entries");
     }
 
     /** Heartbeats and the clients' small entries would pass, so the fault writes a large entry that blocks the log. */
@@ -106,7 +106,7 @@ final class SlowFaults {
                     cluster.health().padLog(nodes.get(0), 1, 3 * MTU_BYTES);
                     return ProblemList.NONE;
                 },
-                () -> ProblemList.of(traffic.restore()));
+                traffic::restore);
     }
 
     /** Drops one connection between a follower and the leader. */
@@ -131,7 +131,7 @@ final class SlowFaults {
                     traffic.drop(used.get(pick / 8 % used.size()));
                     return ProblemList.NONE;
                 },
-                () -> ProblemList.of(traffic.restore()));
+                traffic::restore);
     }
 
     /** Waits until some connections' byte counts change. Dropping an idle one would have no effect. */

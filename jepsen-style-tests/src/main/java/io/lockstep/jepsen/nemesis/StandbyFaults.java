@@ -2,8 +2,8 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.network.InterSiteLink;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
@@ -27,13 +27,13 @@ final class StandbyFaults {
     /** The sites don't reach each other. */
     static Fault cut(Cluster cluster, List<Integer> nodes) {
         InterSiteLink siteLink = cluster.standby().siteLink();
-        return Fault.of(() -> ProblemList.of(siteLink.cut()), () -> ProblemList.of(siteLink.restore()));
+        return Fault.of(siteLink::cut, siteLink::restore);
     }
 
     /** Packets between the sites take longer. */
     static Fault slow(Cluster cluster, List<Integer> nodes) {
         InterSiteLink siteLink = cluster.standby().siteLink();
-        return Fault.of(() -> ProblemList.of(siteLink.slowDown()), () -> ProblemList.of(siteLink.restore()));
+        return Fault.of(siteLink::slowDown, siteLink::restore);
     }
 
     /** Applies a fault for a single cluster to the standby. */
@@ -57,20 +57,20 @@ final class StandbyFaults {
      * @param alone whether the new site must begin to lead by itself, without a request, once the old one has yielded
      */
     static ProblemList switchOver(Cluster from, Cluster to, boolean alone) throws IOException {
-        String yielded = ClusterFaults.retryWithin(Nemesis.RECOVERY, "a site does not yield", () -> {
+        ProblemList yielded = ClusterFaults.retryWithin(Nemesis.RECOVERY, "a site does not yield", () -> {
             if (role(from) == Role.LEADS) {
                 SiteSwitchClient.of(from).yieldTo(site(to));
             }
             return true;
         });
-        String leads = ClusterFaults.retryWithin(Nemesis.RECOVERY, "the other site does not begin to lead", () -> {
+        ProblemList leads = ClusterFaults.retryWithin(Nemesis.RECOVERY, "the other site does not begin to lead", () -> {
             if (!alone && role(to) != Role.LEADS) {
                 SiteSwitchClient.of(to).lead(false);
             }
             return role(to) == Role.LEADS;
         });
         boolean writes = to.health().awaitAnyWrite(Nemesis.RECOVERY);
-        return ProblemList.of(yielded, leads, writes ? "" : "the new leading site accepts no write");
+        return yielded.and(leads).and(ProblemList.unless(writes, "the new leading site accepts no write"));
     }
 
     static SiteStatusResponse status(Cluster cluster) {
@@ -115,14 +115,14 @@ final class StandbyFaults {
             @Override
             public ProblemList sustain(long millis) throws IOException {
                 Wait.millis(millis);
-                String written = ClusterFaults.retryWithin(
+                ProblemList written = ClusterFaults.retryWithin(
                         Nemesis.RECOVERY,
                         "too little was written while the standby was away",
                         () -> revision(cluster) >= behind + REVISIONS_AWAY);
                 long compacted = revision(cluster);
                 Wait.millis(HEARD_MILLIS);
                 cluster.compact(FaultTarget.leader(cluster), compacted);
-                return ProblemList.of(written);
+                return written;
             }
 
             @Override

@@ -3,7 +3,7 @@ package io.lockstep.jepsen.nemesis;
 import io.lockstep.harness.cluster.ClientPortFirewall;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeBackup;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.jepsen.client.CallException;
 import io.lockstep.jepsen.client.NodeClient;
 import io.lockstep.jepsen.client.Parallel;
@@ -52,11 +52,11 @@ final class WipedSourceFault implements Fault {
     public ProblemList begin() throws IOException {
         // Wait until the standby has received something. An empty standby would follow any store, since it has no
         // change that a source could lack.
-        String received = ClusterFaults.retryWithin(
+        ProblemList received = ClusterFaults.retryWithin(
                 Nemesis.RECOVERY, "the standby has received nothing", () -> StandbyFaults.revision(standby) > 1);
         ProblemList killed = cluster.kill(nodes);
         backup = NodeBackup.newestOfStopped(cluster);
-        return ProblemList.of(received).and(killed).and(SiteOperatorFaults.startEmpty(cluster));
+        return received.and(killed).and(SiteOperatorFaults.startEmpty(cluster));
     }
 
     @Override
@@ -77,7 +77,7 @@ final class WipedSourceFault implements Fault {
             cluster.recordViolation(
                     "the standby took changes of a wiped source: it is at revision " + reached + ", not " + newest);
         }
-        return problems.and(written.get() > 0 ? "" : "the wiped source accepted no write");
+        return problems.and(ProblemList.unless(written.get() > 0, "the wiped source accepted no write"));
     }
 
     private void writeUpTo(NodeClient client, long revision, long deadlineNanos) {

@@ -2,7 +2,7 @@ package io.lockstep.jepsen.run;
 
 import io.grpc.StatusRuntimeException;
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.BulkClient;
 import java.io.IOException;
@@ -95,9 +95,9 @@ public final class BulkLoadRun {
     }
 
     private void awaitReady(Cluster cluster, String when) {
-        String missing = cluster.health().awaitReady(TIMEOUT);
+        ProblemList missing = cluster.health().awaitReady(TIMEOUT);
         if (!missing.isEmpty()) {
-            throw new IllegalStateException(when + ": " + missing);
+            throw new IllegalStateException(when + ": " + missing.describe());
         }
     }
 

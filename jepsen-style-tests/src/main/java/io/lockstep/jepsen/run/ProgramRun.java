@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.run;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.cluster.ProgramCopy;
 import io.lockstep.harness.process.BackgroundThreadGroup;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.UserNamespace;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.check.CheckResult;

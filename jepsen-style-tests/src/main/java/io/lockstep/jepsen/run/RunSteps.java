@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.run;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.ResultFileOwnership;
 import io.lockstep.jepsen.nemesis.Nemesis;
 import java.io.IOException;

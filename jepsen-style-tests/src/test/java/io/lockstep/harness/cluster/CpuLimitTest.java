@@ -59,20 +59,20 @@ final class CpuLimitTest {
 
     @Test
     void member_underALimit_runsInTurnsUntilItIsRestored() {
-        assertThat(limit.verify()).isEmpty();
+        assertThat(limit.verify().messages()).isEmpty();
         await(() -> !member.isStopped());
         await(member::isStopped);
         assertThat(member.isPaused()).isFalse();
 
-        assertThat(limit.restore()).isEmpty();
+        assertThat(limit.restore().messages()).isEmpty();
         assertThat(Wait.until(SOME_PERIODS, 1, member::isStopped)).isFalse();
     }
 
     @Test
     void pause_underALimit_outlastsItsPeriodsAndItsEnd() {
         assertThat(member.pause()).isTrue();
-        assertThat(limit.verify()).isEmpty();
-        assertThat(limit.restore()).isEmpty();
+        assertThat(limit.verify().messages()).isEmpty();
+        assertThat(limit.restore().messages()).isEmpty();
         assertThat(Wait.until(SOME_PERIODS, 1, () -> !member.isPaused())).isFalse();
 
         assertThat(member.resume()).isTrue();

@@ -42,9 +42,9 @@ final class SlowSyncInjectorTest {
                     .as("signals must not reach the supervisor")
                     .isEmpty();
 
-            assertThat(syncs.restore(1)).isEmpty();
+            assertThat(syncs.restore(1).messages()).isEmpty();
             assertThat(stopped.waitFor()).isZero();
-            assertThat(syncs.restore(2)).isEqualTo("n2 made no fsync call during the fault");
+            assertThat(syncs.restore(2).describe()).isEqualTo("n2 made no fsync call during the fault");
         } finally {
             stopped.destroyForcibly();
         }

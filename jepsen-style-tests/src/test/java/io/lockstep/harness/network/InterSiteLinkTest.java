@@ -21,10 +21,10 @@ final class InterSiteLinkTest {
             new NamespaceNetwork(near, 2).up();
             new NamespaceNetwork(far, 1).up();
             InterSiteLink siteLink = InterSiteLink.between(near, 2, far, 1);
-            assertThat(siteLink.restore()).isEmpty();
-            assertThat(siteLink.slowDown()).isEmpty();
-            assertThat(siteLink.cut()).isEmpty();
-            assertThat(siteLink.restore()).isEmpty();
+            assertThat(siteLink.restore().messages()).isEmpty();
+            assertThat(siteLink.slowDown().messages()).isEmpty();
+            assertThat(siteLink.cut().messages()).isEmpty();
+            assertThat(siteLink.restore().messages()).isEmpty();
         } finally {
             near.remove();
             far.remove();

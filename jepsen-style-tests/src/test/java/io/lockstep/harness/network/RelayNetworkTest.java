@@ -75,7 +75,7 @@ final class RelayNetworkTest {
         Cluster.Spec spec =
                 new Cluster.Spec(LockstepServer.onClassPath(List.of()), 3, logs, Set.of(ClusterFeature.RELAYS));
         try (Cluster cluster = Cluster.start(spec)) {
-            assertThat(cluster.health().awaitReady(TIMEOUT)).isEmpty();
+            assertThat(cluster.health().awaitReady(TIMEOUT).messages()).isEmpty();
             int leader = cluster.health().leader().orElseThrow();
 
             assertThat(cluster.isolate(leader).messages()).isEmpty();
@@ -90,7 +90,7 @@ final class RelayNetworkTest {
                     .isNotEqualTo(cluster.health().status(next.get()).map(NodeStatus::term));
 
             assertThat(cluster.healNetwork().messages()).isEmpty();
-            assertThat(cluster.health().awaitReady(TIMEOUT)).isEmpty();
+            assertThat(cluster.health().awaitReady(TIMEOUT).messages()).isEmpty();
 
             assertThat(cluster.refuseConnections(List.of(leader)).messages()).isEmpty();
             assertThat(Wait.until(
@@ -101,7 +101,7 @@ final class RelayNetworkTest {
                                     .isPresent()))
                     .isTrue();
             assertThat(cluster.acceptConnections(List.of(leader)).messages()).isEmpty();
-            assertThat(cluster.health().awaitReady(TIMEOUT)).isEmpty();
+            assertThat(cluster.health().awaitReady(TIMEOUT).messages()).isEmpty();
             assertThat(cluster.unexpectedEvents()).isEmpty();
         }
     }

@@ -58,14 +58,14 @@ final class SlowLinksTest {
     void farLink_delaysNeitherClientsNorOtherLinks() {
         Shape far = Shape.far(Duration.ofMillis(150));
         links.shape(1, 2, far);
-        assertThat(links.verify(2, 1, far)).isEmpty();
+        assertThat(links.verify(2, 1, far).messages()).isEmpty();
 
         Shape endless = Shape.far(Duration.ofHours(1));
         links.shape(1, 2, endless);
-        assertThat(links.verify(1, 3, endless)).contains("takes only");
+        assertThat(links.verify(1, 3, endless).describe()).contains("takes only");
         assertThat(Shell.attempt("ping", "-nc1", run.address(1)).ok()).isTrue();
-        assertThat(links.restore()).isEmpty();
-        assertThat(links.verify(1, 2, endless)).contains("takes only");
+        assertThat(links.restore().messages()).isEmpty();
+        assertThat(links.verify(1, 2, endless).describe()).contains("takes only");
     }
 
     @Test
@@ -103,9 +103,9 @@ final class SlowLinksTest {
                 .isTrue();
         assertThat(send(5)).isEqualTo("5");
         assertThat(old.isAlive()).isTrue();
-        assertThat(traffic.restore()).isEmpty();
+        assertThat(traffic.restore().messages()).isEmpty();
         assertThat(old.inputReader().readLine()).isEqualTo("3");
-        assertThat(traffic.restore()).isEqualTo("the dropped connection carried no packet");
+        assertThat(traffic.restore().describe()).isEqualTo("the dropped connection carried no packet");
     }
 
     private String send(int bytes) {

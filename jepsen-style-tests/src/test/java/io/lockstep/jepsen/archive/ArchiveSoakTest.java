@@ -11,8 +11,8 @@ import io.lockstep.client.KvClient;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.MachineCapability;
 import io.lockstep.harness.cluster.NodeBackup;
-import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.jepsen.run.MachineRequirements;
@@ -143,7 +143,7 @@ final class ArchiveSoakTest {
         long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("archive.minutes", 30));
         for (int round = 0; System.nanoTime() - endNanos < 0; round++) {
             Wait.millis(10_000 + random.nextInt(20_000));
-            assertThat(cluster.health().awaitWrites(TIMEOUT)).isEmpty();
+            assertThat(cluster.health().awaitWrites(TIMEOUT).messages()).isEmpty();
             int leader = cluster.health().leader().orElse(1);
             int storeFault = round % 5;
             if (storeFault == S3Server.Condition.values().length) {

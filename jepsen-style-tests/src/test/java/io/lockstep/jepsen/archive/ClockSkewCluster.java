@@ -115,7 +115,7 @@ final class ClockSkewCluster implements LoopbackCluster.Servers, AutoCloseable {
     }
 
     void shift(int member, Duration ahead) {
-        assertThat(clocks.setWall(name(member), ahead)).isEmpty();
+        assertThat(clocks.setWall(name(member), ahead).messages()).isEmpty();
     }
 
     /** Lets time pass for all. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.KvClient;
+import io.lockstep.harness.process.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.node.archive.plan.RestoreTarget;
 import io.lockstep.node.archive.read.ArchiveReader;
@@ -79,19 +80,20 @@ final class S3ArchiveTest {
     }
 
     private void awaitArchived(long millis) {
-        assertThat(Wait.<String>poll(Duration.ofMinutes(2), 200, () -> whyNotArchived(millis), String::isEmpty))
-                .isEmpty();
+        ProblemList problems =
+                Wait.poll(Duration.ofMinutes(2), 200, () -> whyNotArchived(millis), ProblemList::isEmpty);
+        assertThat(problems.messages()).isEmpty();
     }
 
-    private String whyNotArchived(long millis) {
+    private ProblemList whyNotArchived(long millis) {
         try (ArchiveReader archive = ArchiveReader.in(open(S3Server.BUCKET))) {
             long endMillis = archive.planner()
                     .plan(RestoreTarget.LATEST, "", note -> {})
                     .range()
                     .endMillis();
-            return endMillis >= millis ? "" : "it ends " + (millis - endMillis) + " ms too early";
+            return ProblemList.unless(endMillis >= millis, "it ends " + (millis - endMillis) + " ms too early");
         } catch (IOException notYet) {
-            return notYet.toString();
+            return ProblemList.of(notYet.toString());
         }
     }
 }

@@ -2,14 +2,14 @@ package io.lockstep.jepsen.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.harness.cluster.ProblemList;
+import io.lockstep.harness.process.ProblemList;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("tools")
 final class CombinedFaultTest {
-    private static final Fault HEALTHY = Fault.of(() -> ProblemList.of(""), () -> ProblemList.NONE);
+    private static final Fault HEALTHY = Fault.of(() -> ProblemList.NONE, () -> ProblemList.NONE);
 
     private static Fault reporting(String problem) {
         return Fault.of(() -> ProblemList.of(problem), () -> ProblemList.of(problem));

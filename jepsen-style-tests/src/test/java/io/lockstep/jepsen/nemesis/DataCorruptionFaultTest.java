@@ -65,6 +65,6 @@ class DataCorruptionFaultTest {
     private static void cutPower(LoopDeviceDisk disk) throws IOException {
         disk.beforeCut();
         disk.cutPower();
-        assertThat(disk.restorePower()).isEmpty();
+        assertThat(disk.restorePower().messages()).isEmpty();
     }
 }

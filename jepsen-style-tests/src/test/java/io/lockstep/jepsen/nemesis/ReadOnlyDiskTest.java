@@ -29,7 +29,7 @@ final class ReadOnlyDiskTest {
             Path folder = Files.createDirectories(disk.dataFolder().resolve("log"));
             GuardedLogStorage log =
                     GuardedLogStorage.open(folder, "g", new RaftOptions(), () -> 0, 0, RaftMetrics.NONE, what -> {});
-            assertThat(disk.makeReadOnly()).isEmpty();
+            assertThat(disk.makeReadOnly().messages()).isEmpty();
 
             assertThatCode(log::shutdown).doesNotThrowAnyException();
         } finally {

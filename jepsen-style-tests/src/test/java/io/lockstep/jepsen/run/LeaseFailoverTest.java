@@ -36,7 +36,7 @@ final class LeaseFailoverTest {
     void leaderIsKilled_itsClientKeepsItsLeases_andAnAbandonedOneEndsOnTime(@TempDir Path logs) throws IOException {
         MachineRequirements.require(MachineCapability.HOSTS);
         try (Cluster cluster = Cluster.start(new Cluster.Spec(LockstepServer.onClassPath(List.of()), 3, logs))) {
-            assertThat(cluster.health().awaitWrites(TIMEOUT)).isEmpty();
+            assertThat(cluster.health().awaitWrites(TIMEOUT).messages()).isEmpty();
             int leader = cluster.health().leader().orElseThrow();
             List<Endpoint> leaderFirst = new ArrayList<>(cluster.endpoints());
             Collections.swap(leaderFirst, 0, leader - 1);

@@ -132,7 +132,7 @@ final class UpgradeTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        assertThat(cluster.health().awaitWrites(TIMEOUT)).isEmpty();
+        assertThat(cluster.health().awaitWrites(TIMEOUT).messages()).isEmpty();
     }
 
     /** All members must hold the same at the newest revision that each of them has. */

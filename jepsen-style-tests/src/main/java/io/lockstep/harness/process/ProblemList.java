@@ -1,4 +1,4 @@
-package io.lockstep.harness.cluster;
+package io.lockstep.harness.process;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -6,36 +6,37 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What went wrong while a fault was injected or undone, in order. The list is empty if every step had its effect. A
- * single step reports success as an empty string, so empty strings are dropped.
+ * What went wrong in one or more steps, such as injecting a fault or waiting for a cluster. The problems are in the
+ * order of the steps, and the list is empty if every step worked.
  */
 public record ProblemList(List<String> messages) {
     public static final ProblemList NONE = new ProblemList(List.of());
 
-    /** A step on one node, which returns an empty string or its problem. */
+    /** A step on one node, which returns its problems. */
     public interface NodeStep {
-        String on(int node) throws IOException;
+        ProblemList on(int node) throws IOException;
     }
 
     public ProblemList {
-        messages = messages.stream().filter(message -> !message.isEmpty()).toList();
+        messages = List.copyOf(messages);
     }
 
-    public static ProblemList of(String... messages) {
-        return new ProblemList(List.of(messages));
+    public static ProblemList of(String problem) {
+        return new ProblemList(List.of(problem));
+    }
+
+    /** Returns an empty list if a step worked, and otherwise a list with this problem. */
+    public static ProblemList unless(boolean worked, String problem) {
+        return worked ? NONE : of(problem);
     }
 
     /** Runs a step on each node, in order. */
     public static ProblemList ofEach(List<Integer> nodes, NodeStep step) throws IOException {
         List<String> messages = new ArrayList<>();
         for (int node : nodes) {
-            messages.add(step.on(node));
+            messages.addAll(step.on(node).messages());
         }
         return new ProblemList(messages);
-    }
-
-    public ProblemList and(String... more) {
-        return and(of(more));
     }
 
     public ProblemList and(ProblemList more) {
