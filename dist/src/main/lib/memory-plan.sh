@@ -1,14 +1,10 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154
 # The memory plan: how a process divides its memory limit. bin/kv reads this file, because most sizes must be known before Java
 # starts. The class MemoryPlan logs the result, and sizes the node's budgets by it. All sizes are in MiB. The same walk through the
 # cgroups finds the CPU limit, which decides how Java compiles.
 #
-#   limit   heap   direct buffers   RocksDB   left for the JVM, other native code and a command
-#     512    192         64            64       192
-#    1024    384        160           160       320
-#    1536    448        256           256       576    (the sizes of conf/node.jvm, also for any larger limit)
-
-smallest_limit=512 full_limit=1536
+# The build puts the server's memory-sizes.properties in front of this text. That file sets the variables smallest_* and full_*.
+# What a plan does not assign is left for the JVM, other native code and a command.
 
 # Sets mib from a size in Java's notation. Fails for any other text, such as "max", and for cgroup v1's number for no limit.
 to_mib() { # size
@@ -95,17 +91,19 @@ read_given_sizes() { # options in the order in which Java reads them
   done
 }
 
-# Sets heap, direct and storage for a limit below the full one.
+# Sets heap, direct and storage for a limit below the full one. The heap keeps the smallest member's share of the limit, and the
+# other two grow evenly from the smallest plan to the full one. For example, 1024 gives a heap of 384, and 160 for each of the others.
 divide_limit() {
   # The heap is never smaller than that of the smallest member, since every member must apply every log entry.
-  heap=$((limit < smallest_limit ? 192 : limit * 3 / 8))
-  heap=$((heap > 448 ? 448 : heap))
-  share=$((64 + (limit - smallest_limit) * 3 / 16))
+  heap=$((limit < smallest_limit ? smallest_heap : limit * smallest_heap / smallest_limit))
+  heap=$((heap > full_heap ? full_heap : heap))
+  direct=$((smallest_direct + (full_direct - smallest_direct) * (limit - smallest_limit) / (full_limit - smallest_limit)))
+  storage=$((smallest_storage + (full_storage - smallest_storage) * (limit - smallest_limit) / (full_limit - smallest_limit)))
   # If the user asks for a larger heap, the other two shrink.
   [ -z "$given_percent" ] || given_heap=${given_heap:-$((limit * given_percent / 100))}
   wanted=${given_heap:-$least_heap}
-  [ "$wanted" -le "$heap" ] || share=$((share - (wanted - heap) / 2)) heap=$wanted
-  direct=$((share < 48 ? 48 : share)) storage=$((share < 32 ? 32 : share))
+  [ "$wanted" -le "$heap" ] || direct=$((direct - (wanted - heap) / 2)) storage=$((storage - (wanted - heap) / 2)) heap=$wanted
+  direct=$((direct < 48 ? 48 : direct)) storage=$((storage < 32 ? 32 : storage))
 }
 
 # Sets planned, the options that replace those of conf/node.jvm unless the user gives them, and planned_heap, which always applies.

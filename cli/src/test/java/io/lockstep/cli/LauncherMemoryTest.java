@@ -2,6 +2,7 @@ package io.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LauncherMemoryTest {
     private static final Pattern SETTING = Pattern.compile("(\\w+) += (\\S+)");
     private static final String OPTIONS = "LOCKSTEP_JVM_OPTIONS";
+    private static final Path SIZES =
+            Path.of("../kvnode/src/main/resources/io/lockstep/node/base/admission/memory-sizes.properties");
 
     @TempDir
     Path home;
@@ -40,7 +43,7 @@ final class LauncherMemoryTest {
         }
         write(
                 "lib/memory-plan.sh",
-                Files.readString(Path.of("../dist/src/main/lib/memory-plan.sh"))
+                (Files.readString(SIZES) + Files.readString(Path.of("../dist/src/main/lib/memory-plan.sh")))
                         .replaceAll("(-r|<) /proc/", "$1 " + home + "/proc/"));
         // Java prints its settings before it misses the main class.
         write(
@@ -106,6 +109,16 @@ final class LauncherMemoryTest {
         assertThat(mebibytes("MaxDirectMemorySize")).isEqualTo(direct);
         assertThat(settings.get("storageMiB")).isEqualTo(storage);
         assertThat(settings).containsEntry("arenas", arenas);
+    }
+
+    /** The file conf/node.jvm repeats these two sizes, because Java reads it without the launcher too. */
+    @Test
+    void node_withTheFullLimit_hasTheSizesOfTheServersFullPlan() throws Exception {
+        machine((int) (MemoryPlan.FULL.limitBytes() >> 20));
+        run("kv", "node");
+
+        assertThat(mebibytes("MaxHeapSize") << 20).isEqualTo(MemoryPlan.FULL.heapBytes());
+        assertThat(mebibytes("MaxDirectMemorySize") << 20).isEqualTo(MemoryPlan.FULL.directBytes());
     }
 
     @ParameterizedTest

@@ -44,6 +44,7 @@ class SmallMemberLoadsTest {
 
     /** Its arguments are the checkout, Java, and Java's arguments. */
     private static final String AS_LAUNCHER = """
+            . "$0/kvnode/src/main/resources/io/lockstep/node/base/admission/memory-sizes.properties"
             . "$0/dist/src/main/lib/memory-plan.sh"
             plan_memory -XX:MaxRAM=512m
             java=$1

@@ -21,6 +21,7 @@ final class MemberProcess implements AutoCloseable {
 
     /** Starts Java as {@code bin/kv} does. Its arguments are the checkout, the limit and the command. */
     private static final String AS_LAUNCHER = """
+    . "$0/kvnode/src/main/resources/io/lockstep/node/base/admission/memory-sizes.properties"
     . "$0/dist/src/main/lib/memory-plan.sh"
     plan_memory "-XX:MaxRAM=$1m"
     java=$2

@@ -2,8 +2,11 @@ package io.lockstep.node.base.admission;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
+import io.lockstep.node.base.BundledProperties;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.function.ToLongFunction;
 
 /**
  * How this process's memory is divided, and what follows from that for budgets and threads. The launcher divides the
@@ -17,11 +20,14 @@ import java.util.Optional;
 public record MemoryPlan(long limitBytes, long heapBytes, long directBytes, long storageBytes) {
     private static final long MIB = 1 << 20;
 
+    /** The launcher uses the same file. */
+    private static final Properties SIZES = BundledProperties.read(MemoryPlan.class, "memory-sizes.properties");
+
     /** The smallest supported member. */
-    public static final MemoryPlan SMALLEST = new MemoryPlan(512 * MIB, 192 * MIB, 64 * MIB, 64 * MIB);
+    public static final MemoryPlan SMALLEST = bundled("smallest");
 
     /** From this plan on, every budget has its full size. */
-    public static final MemoryPlan FULL = new MemoryPlan(1536 * MIB, 448 * MIB, 256 * MIB, 256 * MIB);
+    public static final MemoryPlan FULL = bundled("full");
 
     /** Classes, compiled code, stacks, and the working memory of the JVM and of RocksDB. */
     private static final long OTHER_NATIVE_BYTES = 150 * MIB;
@@ -36,6 +42,15 @@ public record MemoryPlan(long limitBytes, long heapBytes, long directBytes, long
 
     public static MemoryPlan ofThisProcess() {
         return OF_THIS_PROCESS;
+    }
+
+    private static MemoryPlan bundled(String plan) {
+        ToLongFunction<String> bytes = part -> Long.parseLong(SIZES.getProperty(plan + "_" + part)) * MIB;
+        return new MemoryPlan(
+                bytes.applyAsLong("limit"),
+                bytes.applyAsLong("heap"),
+                bytes.applyAsLong("direct"),
+                bytes.applyAsLong("storage"));
     }
 
     private static MemoryPlan read() {
