@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
     "/stored-by-1d1bc3a.zip.gz, 3",
     "/stored-by-1024845.zip.gz, 4",
     "/stored-by-99c97de.zip.gz, 4",
-    "/stored-by-ffa0031.zip.gz, 4"
+    "/stored-by-ffa0031.zip.gz, 4",
+    "/stored-by-b35720a.zip.gz, 5"
 })
 class StoredSitesTest {
     private static final List<String> CONFLICT = List.of("carts/ada=pen at b", "carts/ada=tea at a");

@@ -200,11 +200,23 @@ final class MixedVersionsTest {
 
     @Test
     void deletions_aroundTheBoundOfACommand_haveTheSameOutcomeInBothVersions() throws Exception {
-        prepare(Release.LATEST);
+        assertSameOutcomeOfDeletions(Release.LATEST);
+    }
+
+    /** Release 0.6.0 is the last one that executes a large deletion in one piece. */
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
+    @Test
+    void deletions_aroundTheBoundOfACommand_haveTheSameOutcomeInOnePiece() throws Exception {
+        assertSameOutcomeOfDeletions(Release.V0_6_0);
+    }
+
+    private void assertSameOutcomeOfDeletions(Release release) throws Exception {
+        prepare(release);
         for (int member = 0; member < MEMBERS; member++) {
-            start(member, member == 0 ? Release.LATEST.version : TODAY);
+            start(member, member == 0 ? release.version : TODAY);
         }
-        // A leader of today would wait for its own level, which the release lacks.
+        // A leader of today would wait for its own level, which the release may lack.
         AdminClient admin = new AdminClient(HOST + ":" + clientPorts.get(0), AdminClient.TIMEOUT);
         until(() -> admin.ask(client -> client.sites().finishUpgrade()) != null);
         try (BoundaryDeletions deletions = new BoundaryDeletions(HOST, clientPorts)) {

@@ -43,10 +43,15 @@ enum Release {
             "0.6.0",
             "ffa0031",
             4,
-            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 5");
+            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 5"),
+    V0_7_0(
+            "0.7.0",
+            "b35720a",
+            5,
+            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 6");
 
     /** The profile "full" upgrades running members from this release. Upgrades from the others have the tag "soak". */
-    static final Release LATEST = V0_6_0;
+    static final Release LATEST = V0_7_0;
 
     /** See {@link NewestFeatureLevelDecorator}. Release 0.2.0 has the same switch built in, and the others ignore it. */
     static final String NEWEST_KEY_PROPERTY = "lockstep.test.newest-level-key";

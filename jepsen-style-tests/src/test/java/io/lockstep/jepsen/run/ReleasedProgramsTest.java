@@ -161,7 +161,8 @@ final class ReleasedProgramsTest {
         "V0_3_0, ThirdTour, handled: delayed",
         "V0_4_0, FourthTour, at that time: tea",
         "V0_5_0, FifthTour, found by its time: true",
-        "V0_6_0, SixthTour, granted for: 600"
+        "V0_6_0, SixthTour, granted for: 600",
+        "V0_7_0, SeventhTour, page that is too large: RESOURCE_EXHAUSTED"
     })
     void tour_withTodaysClient_seesWhatItSawWithItsOwn(Release release, String tour, String oneLine) {
         ReleasedPrograms programs = toursOf(release);

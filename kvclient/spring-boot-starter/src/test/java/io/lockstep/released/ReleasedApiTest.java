@@ -41,7 +41,8 @@ class ReleasedApiTest {
         "0.3.0, /api-of-1d1bc3a.jar",
         "0.4.0, /api-of-1024845.jar",
         "0.5.0, /api-of-99c97de.jar",
-        "0.6.0, /api-of-ffa0031.jar"
+        "0.6.0, /api-of-ffa0031.jar",
+        "0.7.0, /api-of-b35720a.jar"
     })
     void publicClasses_comparedWithARelease_lackNothing(String version, String api) throws IOException {
         Path before = temp.resolve("before.jar");

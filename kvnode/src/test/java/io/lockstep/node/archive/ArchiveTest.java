@@ -830,7 +830,13 @@ final class ArchiveTest {
 
     /** Each release adds an archive, which {@code StoredArchive} makes it write. Later ones must execute its commands alike. */
     @ParameterizedTest
-    @ValueSource(strings = {"/stored-by-1024845.zip.gz", "/stored-by-99c97de.zip.gz", "/stored-by-ffa0031.zip.gz"})
+    @ValueSource(
+            strings = {
+                "/stored-by-1024845.zip.gz",
+                "/stored-by-99c97de.zip.gz",
+                "/stored-by-ffa0031.zip.gz",
+                "/stored-by-b35720a.zip.gz"
+            })
     void encryptedArchiveOfARelease_isReplayedToTheSameState(String sample) throws IOException {
         try (ZipInputStream in =
                 new ZipInputStream(new GZIPInputStream(getClass().getResourceAsStream(sample)))) {

@@ -11,6 +11,7 @@ import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.node.state.lease.LeaseListener;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.writer.DeduplicationLimits;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CommandBatch;
 import io.lockstep.proto.log.MemberRecord;
@@ -89,6 +90,11 @@ final class StateHarness implements AutoCloseable {
 
     static StateLimits smallLimits() {
         return limits(1 << 20, 1000, 8);
+    }
+
+    static StateLimits smallLimits(DeduplicationLimits table) {
+        StateLimits usual = smallLimits();
+        return new StateLimits(usual.batch(), usual.flush(), usual.memory(), usual.maintenance(), table);
     }
 
     static StateLimits limits(long batchBytes, int batchCommands, int compactionStepChanges) {

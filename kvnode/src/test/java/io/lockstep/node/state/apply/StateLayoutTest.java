@@ -23,6 +23,7 @@ import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
 import io.lockstep.node.state.storage.StorageMemory;
+import io.lockstep.node.state.writer.DeduplicationLimits;
 import io.lockstep.proto.log.AddMember;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.DeletionBounds;
@@ -49,8 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Every row that a few commands leave, byte by byte as the releases leave them: members of two versions run side by side, send each other
  * their states, and go back. So {@code state-format-2.txt} (release 0.1.0), {@code state-format-3.txt} (0.2.0),
- * {@code state-format-4.txt} (0.3.0) and {@code state-format-5.txt} (0.4.0 to 0.6.0) do not change.
- * A new layout comes with a new feature level, and with a file of its own here.
+ * {@code state-format-4.txt} (0.3.0), {@code state-format-5.txt} (0.4.0 to 0.6.0) and {@code state-format-6.txt} (0.7.0)
+ * do not change. A new layout comes with a new feature level, and with a file of its own here.
  */
 class StateLayoutTest {
     private static final byte[] FIRST = new byte[0];
@@ -101,6 +102,12 @@ class StateLayoutTest {
             """
             put { key: "large" value: "small" }""");
 
+    /** The third batch fills a table of two rows, so the user who holds most loses a row. */
+    private static final List<String> FIFTH_LEVEL = List.of("""
+            user: "ann" batch { writer: "of-ann" sequence: 1 writes { command { put { key: "a" value: "v" } } } }""", """
+            user: "bob" batch { writer: "of-bob" sequence: 1 writes { command { put { key: "b" value: "v" } } } }""", """
+            user: "bob" batch { writer: "next-of-bob" sequence: 1 writes { command { put { key: "c" value: "v" } } } }""");
+
     @TempDir
     Path temp;
 
@@ -134,9 +141,15 @@ class StateLayoutTest {
         assertThat(rowsAfter(4, FOURTH_LEVEL)).isEqualTo(read("/state-format-5.txt"));
     }
 
+    @Test
+    void state_ofCommandsOfTheFifthLevel_isLaidOutAsItsReleaseHasIt() throws IOException {
+        assertThat(rowsAfter(5, FIFTH_LEVEL)).isEqualTo(read("/state-format-6.txt"));
+    }
+
     private String rowsAfter(int level, List<String> commands) throws IOException {
         Path directory = temp.resolve("state");
-        try (StateHarness node = new StateHarness(directory)) {
+        StateLimits limits = StateHarness.smallLimits(new DeduplicationLimits(2, 500, 1 << 20));
+        try (StateHarness node = new StateHarness(directory, limits)) {
             node.timeMillis = 1_000_000;
             for (String text : commands) {
                 Command.Builder command = Command.newBuilder().setProposerWallMillis(++node.timeMillis);

@@ -39,11 +39,8 @@ class WriterEvictionTest {
     }
 
     private StateHarness open(String name) {
-        StateLimits usual = StateHarness.smallLimits();
         DeduplicationLimits table = new DeduplicationLimits(ROWS, 500, 1 << 20);
-        return new StateHarness(
-                temp.resolve(name),
-                new StateLimits(usual.batch(), usual.flush(), usual.memory(), usual.maintenance(), table));
+        return new StateHarness(temp.resolve(name), StateHarness.smallLimits(table));
     }
 
     @ParameterizedTest
