@@ -1,22 +1,13 @@
 package io.lockstep.leftovers;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Something that a test can start, and must end. */
 sealed interface Leftover {
-    /** Returns what runs now. */
-    static Stream<Leftover> all() {
-        return Stream.of(OpenNode.all(), LiveThread.all(), LiveProcess.all()).flatMap(each -> each);
-    }
-
     /** A node of this JVM, known by the system property with which it holds its data directory. */
     record OpenNode(String property) implements Leftover {
         private static final String HELD = "lockstep.data-dir.held.";
@@ -70,27 +61,7 @@ sealed interface Leftover {
         }
     }
 
-    /** A process below this JVM. On Linux also one whose parent has ended: it still has this JVM's variable. */
     record LiveProcess(ProcessHandle process) implements Leftover {
-        private static final String VARIABLE = "STARTED_BY_TESTS";
-
-        static Stream<Leftover> all() {
-            return Stream.concat(
-                            ProcessHandle.current().descendants(),
-                            ProcessHandle.allProcesses().filter(LiveProcess::hasOurVariable))
-                    .distinct()
-                    .map(LiveProcess::new);
-        }
-
-        private static boolean hasOurVariable(ProcessHandle process) {
-            try {
-                return Files.readString(Path.of("/proc/" + process.pid() + "/environ"), ISO_8859_1)
-                        .contains(VARIABLE + "=" + System.getenv(VARIABLE) + "\0");
-            } catch (IOException endedOrForeign) {
-                return false;
-            }
-        }
-
         @Override
         public String toString() {
             return "the process " + process.pid() + " "

@@ -37,8 +37,11 @@ public final class LeftoverCheck implements BeforeAllCallback, BeforeEachCallbac
 
     private final Duration timeToEnd;
 
+    /** Guarded by this, for JUnit's threads. */
+    private final ProcessFinder processes = new ProcessFinder();
+
     /** What ran before the first test, or has been reported. Guarded by this, for JUnit's threads. */
-    private final Set<Leftover> known = Leftover.all().collect(toCollection(HashSet::new));
+    private final Set<Leftover> known = running().collect(toCollection(HashSet::new));
 
     public LeftoverCheck() {
         this(Duration.ofSeconds(10));
@@ -87,10 +90,10 @@ public final class LeftoverCheck implements BeforeAllCallback, BeforeEachCallbac
     synchronized void check() {
         List<Leftover> nodes = unknown(Leftover.OpenNode.all());
         long deadlineNanos = System.nanoTime() + timeToEnd.toNanos();
-        List<Leftover> left = unknown(Leftover.all());
+        List<Leftover> left = unknown(running());
         while (!left.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
             LockSupport.parkNanos(POLL_NANOS);
-            left = unknown(Leftover.all());
+            left = unknown(running());
         }
         known.addAll(left);
         List<Leftover> reported = nodes.isEmpty() ? left : nodes;
@@ -99,6 +102,14 @@ public final class LeftoverCheck implements BeforeAllCallback, BeforeEachCallbac
                     .map(Leftover::toString)
                     .collect(joining("\n  ", "the test must end what it starts, but left behind\n  ", "")));
         }
+    }
+
+    private Stream<Leftover> running() {
+        return Stream.of(
+                        Leftover.OpenNode.all(),
+                        Leftover.LiveThread.all(),
+                        processes.find().stream().<Leftover>map(Leftover.LiveProcess::new))
+                .flatMap(each -> each);
     }
 
     private List<Leftover> unknown(Stream<Leftover> running) {

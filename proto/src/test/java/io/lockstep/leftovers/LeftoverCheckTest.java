@@ -1,8 +1,10 @@
 package io.lockstep.leftovers;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,20 @@ final class LeftoverCheckTest {
             assertThatThrownBy(check::check).hasMessageContaining("the process " + process.pid());
         } finally {
             process.destroy();
+        }
+    }
+
+    @Test
+    @Tag("cluster")
+    void check_processWithoutOurVariableRunsBelowAnother_namesIt() throws Exception {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", "sleep 600 & echo $!; wait");
+        builder.environment().keySet().retainAll(Set.of("PATH"));
+        Process shell = builder.start();
+        try {
+            String pid = shell.inputReader(UTF_8).readLine();
+            assertThatThrownBy(check::check).hasMessageContaining("the process " + pid);
+        } finally {
+            shell.descendants().forEach(ProcessHandle::destroy);
         }
     }
 
