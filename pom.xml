@@ -293,6 +293,11 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -329,8 +334,10 @@
             <reuseForks>true</reuseForks>
             <excludedGroups>${tags.left.out},${excludedGroups}</excludedGroups>
             <!-- Test JVMs live too short for the second compiler or a concurrent collector to pay, or for collections that only
-                 make space for classes. Huge pages save page faults; only Linux knows the option. -->
-            <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=${project.build.directory}/tmp ${lockstep.jvm.flags}</argLine>
+                 make space for classes. Huge pages save page faults; only Linux knows the option. Netty puts each TLS key into a
+                 key store in memory, where 10,000 rounds of PBKDF2 protect nothing. YearTest measures the live heap, and needs fewer
+                 collections if each one compacts. -->
+            <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=240m -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djava.io.tmpdir=${project.build.directory}/tmp ${lockstep.jvm.flags}</argLine>
             <!-- LeftoverCheck fails a test that leaves a node, a thread or a process behind. -->
             <additionalClasspathElements>
               <element>${maven.multiModuleProjectDirectory}/proto/target/test-classes</element>
@@ -566,7 +573,6 @@
             <palantirJavaFormat>
               <version>2.103.0</version>
             </palantirJavaFormat>
-            <removeUnusedImports/>
           </java>
         </configuration>
         <executions>
@@ -642,6 +648,28 @@
         <module>kvclient/spring-boot-starter/sample</module>
         <module>kvclient/spring-boot-starter/sample/boot-3.xml</module>
       </modules>
+    </profile>
+    <!-- For modules that .ci/build has compiled. Nothing is compiled again, because other runs of Maven use the same classes. -->
+    <profile>
+      <id>built</id>
+      <properties>
+        <protobuf.skip>true</protobuf.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skipMain>true</skipMain>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <!-- The formatter, the linter, the null check, and the rules for dependencies, packages, the API and the manual. With the linter,
          a compilation takes several times as long. -->

@@ -2,6 +2,7 @@ package io.lockstep.node.age;
 
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Structure;
+import com.sun.management.HotSpotDiagnosticMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
@@ -44,10 +45,17 @@ final class ThisProcess {
         return now.sizes[Allocations.MAPPED] + now.sizes[Allocations.IN_USE];
     }
 
-    /** The serial collector leaves some garbage in place, except in every fourth full collection. */
+    /**
+     * The serial collector leaves some garbage in place, except in every fourth full collection. Each collection takes half
+     * a second, so the root pom makes all of them thorough. The second one gets what cleaners have released.
+     */
     static long heapBytes() {
+        int collectionsUntilThorough =
+                Integer.parseInt(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                        .getVMOption("MarkSweepAlwaysCompactCount")
+                        .getValue());
         long least = Long.MAX_VALUE;
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < Math.max(2, collectionsUntilThorough); i++) {
             System.gc();
             least = Math.min(
                     least,
