@@ -86,16 +86,24 @@ class NamedTestsTest {
 
     private static Map<String, String> testSources() throws IOException {
         Map<String, String> sources = new TreeMap<>();
-        try (Stream<Path> modules = Files.walk(ROOT, 4)) {
-            for (Path tests : modules.filter(path -> path.endsWith("src/test")).toList()) {
-                try (Stream<Path> files = Files.walk(tests)) {
-                    for (Path file : files.filter(path -> path.toString().endsWith("Test.java"))
-                            .toList()) {
-                        sources.put(file.getFileName().toString().replace(".java", ""), Files.readString(file));
-                    }
-                }
+        addTestSources(ROOT, sources);
+        return sources;
+    }
+
+    /** Stays out of the folders of build output, in which other steps of CI delete files at any time. */
+    private static void addTestSources(Path module, Map<String, String> sources) throws IOException {
+        Path tests = module.resolve("src/test");
+        try (Stream<Path> files = Files.isDirectory(tests) ? Files.walk(tests) : Stream.empty()) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith("Test.java")).toList()) {
+                sources.put(file.getFileName().toString().replace(".java", ""), Files.readString(file));
             }
         }
-        return sources;
+        try (Stream<Path> children = Files.list(module)) {
+            for (Path child : children.filter(path -> Files.exists(path.resolve("pom.xml")))
+                    .toList()) {
+                addTestSources(child, sources);
+            }
+        }
     }
 }
