@@ -67,9 +67,7 @@ final class NamespaceLabCluster implements LabCluster {
     public ProblemList awaitReady(Duration timeout) {
         ProblemList missing = cluster.health().awaitReady(timeout); // returns early if a member has exited
         List<String> ended = cluster.unexpectedEvents();
-        return ended.isEmpty()
-                ? missing
-                : ProblemList.of(String.join(", ", ended) + ": see the logs in " + logFolder);
+        return ended.isEmpty() ? missing : ProblemList.of(String.join(", ", ended) + ": see the logs in " + logFolder);
     }
 
     @Override

@@ -170,7 +170,7 @@ public final class Maintenance {
                     CallOptions.DEFAULT,
                     SnapshotRequest.getDefaultInstance());
             try {
-                pieces.hasNext();
+                var unused = pieces.hasNext(); // waits for the first piece, or throws the refusal
                 return pieces;
             } catch (StatusRuntimeException failed) {
                 if (!caller.balancer().dropsToken(failed.getStatus().getDescription())

@@ -107,7 +107,7 @@ final class MisuseTest extends WithCompetingClients {
         keys.queue("q").take(keys.openLease(TTL), LONG).orElseThrow().done(base);
         assertThat(logged).isEmpty();
 
-        base.then(Op.put("k", "v"));
+        var unused = base.then(Op.put("k", "v"));
         keys.commit(base);
 
         assertThat(messages()).singleElement().asString().contains("txn = txn.then(...)");

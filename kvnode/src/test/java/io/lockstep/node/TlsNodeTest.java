@@ -96,9 +96,7 @@ class TlsNodeTest {
     }
 
     private static void put(Channel channel, String key) {
-        KVGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
-                .put(putRequest(key));
+        KVGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS).put(putRequest(key));
     }
 
     private void withAuth() {

@@ -275,8 +275,7 @@ class WatchOverGrpcTest {
     }
 
     private void delete(String key) {
-        kv().deleteRange(
-                        DeleteRangeRequest.newBuilder().setKey(bytes(key)).build());
+        kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(bytes(key)).build());
     }
 
     private static WatchCreateRequest.Builder key(String key) {

@@ -63,7 +63,8 @@ public final class CrowdFailover {
         try {
             runSteps(clients);
         } catch (LoadFailedException | LoopbackCluster.Failure e) {
-            problems = ProblemList.of(step + ": " + String.valueOf(e.getMessage()).split("; its log", -1)[0]);
+            problems =
+                    ProblemList.of(step + ": " + String.valueOf(e.getMessage()).split("; its log", -1)[0]);
         }
         Fleet.Losses losses = fleet.losses();
         losses.errors().forEach(progress);

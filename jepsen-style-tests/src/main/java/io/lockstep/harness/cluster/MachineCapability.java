@@ -76,7 +76,7 @@ public record MachineCapability(String name, boolean present, String detail) {
     private static MachineCapability attempt(String name, Probe probe) {
         try {
             ProblemList problems = probe.run();
-            String detail = problems.isEmpty() ? "tried, works" : String.join("", problems.messages());
+            String detail = problems.isEmpty() ? "tried, works" : problems.describe();
             return new MachineCapability(name, problems.isEmpty(), detail);
         } catch (IOException | RuntimeException e) {
             return new MachineCapability(name, false, String.valueOf(e.getMessage()));

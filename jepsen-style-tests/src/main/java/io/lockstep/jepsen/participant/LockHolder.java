@@ -145,7 +145,6 @@ final class LockHolder implements Runnable {
                     .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
                     .unlock(UnlockRequest.newBuilder().setKey(key).build());
         }
-        leases().leaseRevoke(
-                        LeaseRevokeRequest.newBuilder().setID(lease).build());
+        leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 }

@@ -75,9 +75,11 @@ final class Failover implements AutoCloseable {
             return;
         }
         transport.hasCrashed(peer).thenAccept(hasCrashed -> {
-            hasCrashed
-                    ? runAt(System.nanoTime(), () -> onLost(peer, last, "refuses connections"))
-                    : runAt(System.nanoTime() + PROBE_PAUSE_NANOS, () -> probe(peer, last, probesLeft - 1));
+            if (hasCrashed) {
+                runAt(System.nanoTime(), () -> onLost(peer, last, "refuses connections"));
+            } else {
+                runAt(System.nanoTime() + PROBE_PAUSE_NANOS, () -> probe(peer, last, probesLeft - 1));
+            }
         });
     }
 

@@ -52,15 +52,11 @@ final class PeerHealth {
         Map<Long, Boolean> latest = answers;
         for (long member : others) {
             if (asked.add(member)) {
-                messenger
-                        .call(member, KIND, ByteString.EMPTY, timeout)
-                        .whenComplete((answer, failure) -> {
-                            // A release before 0.3.0 has no handler. It responds, so it counts as healthy.
-                            latest.put(
-                                    member,
-                                    failure == null ? answer.equals(HEALTHY) : PeerMessenger.lacksHandler(failure));
-                            asked.remove(member);
-                        });
+                messenger.call(member, KIND, ByteString.EMPTY, timeout).whenComplete((answer, failure) -> {
+                    // A release before 0.3.0 has no handler. It responds, so it counts as healthy.
+                    latest.put(member, failure == null ? answer.equals(HEALTHY) : PeerMessenger.lacksHandler(failure));
+                    asked.remove(member);
+                });
             }
         }
         return others.stream()

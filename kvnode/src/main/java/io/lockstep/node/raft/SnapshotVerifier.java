@@ -4,9 +4,7 @@ import io.lockstep.node.raft.snapshot.SnapshotFiles;
 import io.lockstep.node.raft.snapshot.VerifyingSnapshotStorage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,11 +20,11 @@ final class SnapshotVerifier implements VerifyingSnapshotStorage.Contents {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotVerifier.class);
 
     private final GroupContext context;
-    private final Supplier<CompletableFuture<Void>> save;
+    private final Runnable save;
     /** Set by the thread of JRaft that sends a snapshot, cleared by the background thread that has verified it. */
     private final AtomicBoolean verifying = new AtomicBoolean();
 
-    SnapshotVerifier(GroupContext context, Supplier<CompletableFuture<Void>> save) {
+    SnapshotVerifier(GroupContext context, Runnable save) {
         this.context = context;
         this.save = save;
     }
@@ -61,7 +59,7 @@ final class SnapshotVerifier implements VerifyingSnapshotStorage.Contents {
         } catch (IOException e) {
             LOG.warn("the snapshot {} can't be verified: {}", snapshot, e.getMessage());
             context.state().verify();
-            save.get();
+            save.run();
         }
     }
 }

@@ -115,8 +115,7 @@ final class JoiningNodes implements AutoCloseable {
     }
 
     static void remove(Channel channel, long id) {
-        members(channel)
-                .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+        members(channel).memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
     }
 
     static List<Member> list(Channel channel) {

@@ -54,6 +54,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -292,18 +293,18 @@ class SharesServiceTest {
         ByteString key = copyFromUtf8("clock/1");
         PutRequest.Builder put = PutRequest.newBuilder().setKey(key);
         RequestOp.Builder step = RequestOp.newBuilder().setRequestPut(put);
-        List<Function<KVGrpc.KVBlockingStub, ?>> writes = List.of(
+        List<Consumer<KVGrpc.KVBlockingStub>> writes = List.of(
                 kv -> kv.txn(TxnRequest.newBuilder().addSuccess(step).build()),
                 kv -> kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build()),
                 kv -> kv.put(put.setAck(Ack.ACK_ACCEPTED).build()));
-        for (Function<KVGrpc.KVBlockingStub, ?> write : writes) {
+        for (Consumer<KVGrpc.KVBlockingStub> write : writes) {
             PullRequest next = pullAfter(
                             shares("root", 0).pull(pull("clock/").build()).getPage())
                     .build();
             long earlierMillis = System.currentTimeMillis();
             await().pollInterval(Duration.ofMillis(1)).until(() -> System.currentTimeMillis() > earlierMillis);
 
-            write.apply(Calls.kv(as("root", 0)));
+            write.accept(Calls.kv(as("root", 0)));
 
             Page page = await().atMost(SiteCalls.TIMEOUT)
                     .until(() -> shares("root", 0).pull(next).getPage(), each -> each.getRowsCount() > 0);

@@ -319,8 +319,7 @@ class SourceQuirksTest {
     }
 
     private void compact() {
-        kv(a).compact(
-                        CompactionRequest.newBuilder().setRevision(revision(a)).build());
+        kv(a).compact(CompactionRequest.newBuilder().setRevision(revision(a)).build());
     }
 
     private void grant(long id, long ttl) {

@@ -45,8 +45,6 @@ final class SampleData {
     static void tick(Channel member) {
         PutRequest put = PutOptions.DEFAULT.toRequest(
                 ByteString.copyFromUtf8("clock"), ByteString.copyFromUtf8(TIME.format(LocalTime.now())));
-        KVGrpc.newFutureStub(member)
-                .withDeadlineAfter(2, TimeUnit.SECONDS)
-                .put(put);
+        KVGrpc.newFutureStub(member).withDeadlineAfter(2, TimeUnit.SECONDS).put(put);
     }
 }

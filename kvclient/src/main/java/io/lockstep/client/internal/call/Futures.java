@@ -32,8 +32,8 @@ public final class Futures {
     public static <A> CompletableFuture<A> orElse(
             CompletableFuture<Optional<A>> first, Supplier<CompletableFuture<A>> other) {
         CompletableFuture<A> result = cancelling(first, new CompletableFuture<>());
-        first.thenCompose(answer -> answer.map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> {
+        first.thenCompose(
+                        answer -> answer.map(CompletableFuture::completedFuture).orElseGet(() -> {
                             CompletableFuture<A> second = other.get();
                             cancelling(second, result);
                             return second;

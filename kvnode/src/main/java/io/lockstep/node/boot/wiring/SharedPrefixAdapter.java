@@ -100,10 +100,7 @@ final class SharedPrefixAdapter implements LocalSharingNode, ShareLinkReporter {
         if (leadership.self()) {
             links.onAnnounced(request);
         } else if (leadership.isKnown()) {
-            replication
-                    .group
-                    .messenger()
-                    .call(leadership.leaderId(), SHARE_MOVED, request.toByteString(), ANSWER);
+            replication.group.messenger().call(leadership.leaderId(), SHARE_MOVED, request.toByteString(), ANSWER);
         }
     }
 

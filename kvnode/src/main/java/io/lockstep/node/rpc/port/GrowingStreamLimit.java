@@ -89,8 +89,7 @@ final class GrowingStreamLimit extends Http2FrameListenerDecorator {
             announced = Math.min(maxStreams, lasting + FIRST);
             // netty would wait for the acknowledgement, which a client may send after its next streams.
             handler.connection().remote().maxActiveStreams(announced);
-            handler.encoder()
-                    .writeSettings(ctx, new Http2Settings().maxConcurrentStreams(announced), ctx.newPromise());
+            handler.encoder().writeSettings(ctx, new Http2Settings().maxConcurrentStreams(announced), ctx.newPromise());
         }
     }
 }

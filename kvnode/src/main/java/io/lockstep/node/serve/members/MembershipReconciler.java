@@ -102,8 +102,7 @@ public final class MembershipReconciler implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("a membership change failed", e);
         }
-        thread.schedule(
-                this::look, calm && underway == before ? CALM_LOOK_MILLIS : LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        thread.schedule(this::look, calm && underway == before ? CALM_LOOK_MILLIS : LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void step() {

@@ -108,15 +108,13 @@ final class ProposalForwarder {
                 .setTerm(batch.attempt.term)
                 .build()
                 .toByteString();
-        replication
-                .queryOutcome(sent.leaderId, query, batch.timeout())
-                .whenComplete((answer, failure) -> {
-                    if (failure == null) {
-                        onQueryAnswered(batch, parse(answer));
-                    } else if (isConnectionLost(failure)) {
-                        querySoon(sent);
-                    }
-                });
+        replication.queryOutcome(sent.leaderId, query, batch.timeout()).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                onQueryAnswered(batch, parse(answer));
+            } else if (isConnectionLost(failure)) {
+                querySoon(sent);
+            }
+        });
     }
 
     private void onQueryAnswered(ProposalBatch batch, ForwardResponse answer) {

@@ -213,8 +213,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
         questions.committed().ask().whenComplete((committed, failure) -> {
             end(round, committed, failure);
             if (ofSource != null && newest != null && failure == null) {
-                newest.whenComplete(
-                        (there, lost) -> end(ofSource, lost == null ? committed.max(there) : null, lost));
+                newest.whenComplete((there, lost) -> end(ofSource, lost == null ? committed.max(there) : null, lost));
             }
         });
     }

@@ -209,8 +209,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
                                         .setMark(context.termIdOf(command.getPreviousRevision() + 1))
                                         .addAllLeases(known))));
         order = proposed;
-        proposed.thenCompose(outcome -> outcome)
-                .whenCompleteAsync((result, failed) -> onOutcome(failed), thread);
+        proposed.thenCompose(outcome -> outcome).whenCompleteAsync((result, failed) -> onOutcome(failed), thread);
     }
 
     /**

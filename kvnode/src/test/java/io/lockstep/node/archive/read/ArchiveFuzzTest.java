@@ -52,8 +52,7 @@ public final class ArchiveFuzzTest {
     /** Returns -1 if the segment is refused. */
     private static int requestsIn(byte[] input) throws IOException {
         String text = new String(input, StandardCharsets.UTF_8);
-        List.of(
-                LeaderRun.parseChain(text), ObjectName.parse(NAME.run(), text.substring(text.lastIndexOf('/') + 1)));
+        List.of(LeaderRun.parseChain(text), ObjectName.parse(NAME.run(), text.substring(text.lastIndexOf('/') + 1)));
         try (FuzzFolder folder = new FuzzFolder();
                 EncryptingStore archiveStore =
                         EncryptingStore.open(folder.path().toString(), Optional.empty(), false)) {

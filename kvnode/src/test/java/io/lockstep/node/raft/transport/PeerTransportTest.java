@@ -452,7 +452,7 @@ class PeerTransportTest {
         });
         assertThat(here.isUsable(2)).isFalse();
 
-        unused = certificates("one", next, "127.0.0.1");
+        certificates("one", next, "127.0.0.1");
         await().atMost(TIMEOUT).until(() -> here.isUsable(2));
         assertThat(here.calls().call(2, "echo", text, TIMEOUT).get(60, TimeUnit.SECONDS))
                 .isEqualTo(text);

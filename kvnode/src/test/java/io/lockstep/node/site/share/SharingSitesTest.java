@@ -235,8 +235,7 @@ class SharingSitesTest {
             a.awaitLink(link -> link.getReceivedBytes() > bytesOfNextAttempt);
             assertThat(a.progress()).isEqualTo(before);
         } finally {
-            unused = a.maintenance()
-                    .alarm(alarm.setAction(AlarmAction.DEACTIVATE).build());
+            a.maintenance().alarm(alarm.setAction(AlarmAction.DEACTIVATE).build());
         }
         a.awaitKeys(Map.of("k", "1"));
     }

@@ -121,8 +121,7 @@ record TestSite(String name, Channel channel, List<String> endpoints, String pre
     }
 
     void delete(String key) {
-        kv().deleteRange(
-                        DeleteRangeRequest.newBuilder().setKey(key(key)).build());
+        kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(key(key)).build());
     }
 
     Map<String, String> keys() {
