@@ -2,7 +2,7 @@ package io.lockstep.node.error;
 
 /**
  * Every error that a client may see, with its gRPC code and exact text. Clients of etcd tell errors apart by their
- * text, so the texts are API. Where etcd 3.5.30 has the same error, the text is etcd's. Members send each other the
+ * text, so the texts are API. Where etcd has the same error, the text is etcd's. Members send each other the
  * names of the constants, so those are fixed too.
  */
 public enum KvError {
@@ -191,6 +191,10 @@ public enum KvError {
     CANCELLED(Code.CANCELLED, "etcdserver: request canceled"),
     CLIENT_TAKES_NOTHING(
             Code.UNAVAILABLE, "lockstep: the client has not read from the stream for too long: open it again"),
+    /** The code is the one after which only a numbered write is repeated. */
+    ANSWER_UNREAD(
+            Code.INTERNAL,
+            "lockstep: the client did not read the answer in time, so it was dropped: the call may have taken effect"),
     USER_EMPTY(Code.INVALID_ARGUMENT, "etcdserver: user name is empty"),
     ROLE_EMPTY(Code.INVALID_ARGUMENT, "etcdserver: role name is empty"),
     AUTH_FAILED(Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
@@ -271,6 +275,7 @@ public enum KvError {
         ABORTED(10),
         OUT_OF_RANGE(11),
         UNIMPLEMENTED(12),
+        INTERNAL(13),
         UNAVAILABLE(14),
         DATA_LOSS(15),
         UNAUTHENTICATED(16);

@@ -34,7 +34,8 @@ final class ErrorsPageTest {
                     "The call was interrupted, perhaps after its write",
                     KvError.LEADER_CHANGED,
                     KvError.STOPPED,
-                    KvError.CANCELLED),
+                    KvError.CANCELLED,
+                    KvError.ANSWER_UNREAD),
             row(
                     Retry.UNSAFE,
                     "The write happened, but its answer is too large or compacted",

@@ -5,6 +5,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.RpcCall;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -41,6 +43,7 @@ final class GrpcConnection {
 
     private int largeAnswers;
     private int startingStream;
+    private int cancelledStream;
     private boolean flushScheduled;
 
     /** Written by the event loop, read by the ticking thread. */
@@ -199,9 +202,32 @@ final class GrpcConnection {
         }
     }
 
-    /** Resets the stream, which drops the unsent part of its answer. */
-    void reset(int stream) {
-        reset(stream, Http2Error.CANCEL);
+    /** Records that gRPC is about to be notified of a reset of this stream, which therefore needs no other. */
+    void cancelling(int stream) {
+        cancelledStream = stream;
+    }
+
+    /** Drops a call whose client does not read its answer. */
+    void dropUnread(int stream, CallEffect effect) {
+        switch (effect) {
+            case REPEATABLE -> cancel(stream, effect.resetCode());
+            case MAY_WRITE -> abort(stream, ErrorMapping.of(KvError.ANSWER_UNREAD));
+        }
+    }
+
+    /**
+     * Must be called when gRPC reports that a call was cancelled. If the cause is on this side, gRPC resets the stream
+     * with CANCEL next. Only the first reset is sent, so this one replaces it.
+     */
+    void replaceCancel(int stream, CallEffect effect) {
+        if (stream != cancelledStream && channel.isActive()) {
+            reset(stream, effect.resetCode());
+        }
+    }
+
+    /** Whether this node has begun to close the connection, because it stops or the client does not answer pings. */
+    boolean isClosing() {
+        return handler.connection().goAwaySent();
     }
 
     /** Resets a stream of which nothing was processed. gRPC's clients may repeat all of it without asking their caller. */

@@ -24,6 +24,7 @@ import io.lockstep.node.rpc.intake.OpenStreamTracker;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Connects a gRPC stream to its method. The listener's methods run on the call's event loop. */
 final class StreamCallHandler<Q extends Message, R extends Message> implements ServerCallHandler<InputStream, R> {
@@ -50,9 +51,10 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         RpcCall opened = RpcCall.beginStream();
         GrpcConnection connection = GrpcConnection.of(call);
         opened.setClient(connection == null ? null : connection.client());
+        GrpcReceiver receiver = GrpcReceiver.of(GrpcReply.of(call), rpc.method());
         String service = rpc.method().getServiceName();
         if (KVGrpc.SERVICE_NAME.equals(service) || ElectionGrpc.SERVICE_NAME.equals(service)) {
-            opened.setReservation(memory.open(GrpcReceiver.of(GrpcReply.of(call)), 1));
+            opened.setReservation(memory.open(receiver, 1));
         }
         opened.setCredentials(Credentials.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
         try {
@@ -79,7 +81,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         Runnable onRequestRead = connection == null
                 ? () -> {}
                 : connection.limitUnreadRequests(openStreams.requestMemory(), opened)::onRequestRead;
-        Listener events = new Listener(call, stream, listener, onRequestRead);
+        Listener events = new Listener(call, stream, listener, onRequestRead, receiver);
         if (outlet instanceof GrpcWatchOutlet<R> direct) {
             direct.setListener(events);
         }
@@ -105,6 +107,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         private final StreamCall<R> stream;
         private final StreamListener<Q> listener;
         private final Runnable onRequestRead;
+        private final @Nullable GrpcReceiver receiver;
 
         /**
          * The number of requests that completed while the client was not reading answers. Once it reads again, gRPC is
@@ -119,12 +122,14 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
                 ServerCall<InputStream, R> call,
                 StreamCall<R> stream,
                 StreamListener<Q> listener,
-                Runnable onRequestRead) {
+                Runnable onRequestRead,
+                @Nullable GrpcReceiver receiver) {
             super(rpc.method());
             this.call = call;
             this.stream = stream;
             this.listener = listener;
             this.onRequestRead = onRequestRead;
+            this.receiver = receiver;
         }
 
         @Override
@@ -199,6 +204,10 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         @Override
         public void onCancel() {
             end();
+            // On an open connection, gRPC ends a stream only for a reason that it tells the client.
+            if (receiver != null && receiver.connection().isClosing()) {
+                receiver.replaceCancel();
+            }
         }
 
         @Override

@@ -53,7 +53,7 @@ final class UnaryCall<Q extends Message, R> {
         this.onEnd = onEnd;
         this.call = call;
         this.reply = reply;
-        this.memory = method.components().memory().open(GrpcReceiver.of(reply), 1);
+        this.memory = method.components().memory().open(GrpcReceiver.of(reply, rpc.method()), 1);
         call.setReservation(memory);
         if (rpc.mayAnswerInPieces() && reply instanceof FastPathReply<R> fast) {
             pooled = new PooledResponse(fast.connection()::buffer);

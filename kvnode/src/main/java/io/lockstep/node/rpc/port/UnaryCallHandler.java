@@ -27,8 +27,9 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
     @Override
     public ServerCall.Listener<InputStream> startCall(ServerCall<InputStream, R> grpcCall, Metadata metadata) {
         Deadline deadline = Context.current().getDeadline();
+        GrpcReply<R> reply = GrpcReply.of(grpcCall);
         UnaryCall<Q, R> call = method.begin(
-                GrpcReply.of(grpcCall),
+                reply,
                 deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS),
                 Credentials.of(grpcCall.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)),
                 metadata);
@@ -37,7 +38,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         }
         // Ask for two requests, so that a second one is noticed and rejected.
         grpcCall.request(2);
-        Listener listener = new Listener(call, metadata);
+        Listener listener = new Listener(call, metadata, reply, deadline);
         requestArrivalTimeouts.await(listener);
         return listener;
     }
@@ -45,16 +46,21 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
     private final class Listener extends RequestParsingListener<Q> implements RequestArrivalTimeouts.Waiting {
         private final UnaryCall<Q, R> call;
         private final @Nullable UnreadRequestLimiter unread;
+        private final GrpcReply<R> reply;
+        private final @Nullable Deadline deadline;
         private final long begunNanos = System.nanoTime();
 
         /** The call's metadata; cleared once the request has arrived or the call is over, because it may be large. */
         private @Nullable Metadata metadata;
 
         private @Nullable Q request;
+        private boolean served;
 
-        Listener(UnaryCall<Q, R> call, Metadata metadata) {
+        Listener(UnaryCall<Q, R> call, Metadata metadata, GrpcReply<R> reply, @Nullable Deadline deadline) {
             super(method.rpc().method());
             this.call = call;
+            this.reply = reply;
+            this.deadline = deadline;
             this.unread = call.limitArrival();
             this.metadata = metadata;
         }
@@ -87,6 +93,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
             if (request == null) {
                 call.close(ErrorMapping.protocolViolation("no request in a unary call"));
             } else {
+                served = true;
                 call.serve(request, said);
                 request = null;
             }
@@ -111,6 +118,11 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         public void onCancel() {
             call.cancel();
             end();
+            GrpcReceiver receiver = GrpcReceiver.of(reply, method.rpc().method());
+            // After its deadline the client repeats nothing, and takes CANCEL for that timeout.
+            if (receiver != null && served && (deadline == null || !deadline.isExpired())) {
+                receiver.replaceCancel();
+            }
         }
 
         @Override

@@ -142,6 +142,7 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
     @Override
     public void onRstStreamRead(ChannelHandlerContext ctx, int stream, long errorCode) throws Http2Exception {
         handOver(ctx, stream);
+        connection.cancelling(stream);
         super.onRstStreamRead(ctx, stream, errorCode);
     }
 

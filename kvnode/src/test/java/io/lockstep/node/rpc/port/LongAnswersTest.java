@@ -264,7 +264,7 @@ class LongAnswersTest {
 
         await().until(() -> spooler.bytes() == 0 && held() == 0);
         call.request(1);
-        assertThat(end.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.CANCELLED);
+        assertThat(end.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(port.metric("lockstep_unread_answers_given_up_total")).isEqualTo(1);
         requireWhole(kv().range(ALL).get().getKvsList());
     }

@@ -1,0 +1,153 @@
+package io.lockstep.node.rpc.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.SnapshotRequest;
+import io.lockstep.node.rpc.EchoStream;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Settings;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A call that this node gives up must never end with CANCEL, after which etcd's Go client repeats even a write. */
+class DroppedCallsTest {
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+    private static final PutRequest PUT =
+            PutRequest.newBuilder().setKey(KEY).setPrevKv(true).build();
+    private static final int VALUE_BYTES = 200_000;
+
+    private static RawHttp2 clientThatReadsLittle(TestPort port) throws IOException {
+        return new RawHttp2(port, new Http2Settings().initialWindowSize(100));
+    }
+
+    private static TestPort portWithALargeValue() throws IOException {
+        TestPort port = new TestPort();
+        KVGrpc.newBlockingStub(port.channel())
+                .put(PUT.toBuilder()
+                        .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+                        .build());
+        return port;
+    }
+
+    /** A request in two frames leaves the fast path. */
+    private static void sendThroughGrpc(RawHttp2 client, MethodDescriptor<?, ?> method, byte[] request)
+            throws IOException {
+        client.headers(1, RawHttp2.headersOf(method))
+                .data(1, Arrays.copyOf(request, 1), false)
+                .data(1, Arrays.copyOfRange(request, 1, request.length), true)
+                .flush();
+    }
+
+    private static RawHttp2.Answer afterTheTimeForReading(TestPort port, RawHttp2 client) throws IOException {
+        client.await(Http2FrameTypes.DATA);
+        port.port.onTick(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+        return client.answer(1);
+    }
+
+    private static String code(Http2Error error) {
+        return Long.toString(error.code());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void write_whoseAnswerIsNotRead_endsAsInternal(boolean onFastPath) throws IOException {
+        try (TestPort port = portWithALargeValue();
+                RawHttp2 client = clientThatReadsLittle(port)) {
+            if (onFastPath) {
+                client.call(1, KVGrpc.getPutMethod(), PUT);
+            } else {
+                sendThroughGrpc(client, KVGrpc.getPutMethod(), RawHttp2.framed(PUT));
+            }
+
+            RawHttp2.Answer answer = afterTheTimeForReading(port, client);
+
+            assertThat(answer.fields).containsEntry("grpc-status", "13");
+            assertThat(answer.fields.get("grpc-message")).endsWith("the call may have taken effect");
+        }
+    }
+
+    @Test
+    void range_whoseAnswerIsNotRead_endsSoThatItIsRepeated() throws IOException {
+        try (TestPort port = portWithALargeValue();
+                RawHttp2 client = clientThatReadsLittle(port)) {
+            client.call(
+                    1,
+                    KVGrpc.getRangeMethod(),
+                    RangeRequest.newBuilder().setKey(KEY).build());
+
+            assertThat(afterTheTimeForReading(port, client).fields)
+                    .containsEntry("reset", code(Http2Error.REFUSED_STREAM));
+        }
+    }
+
+    @Test
+    void write_inProgressWhenTheNodeStops_endsAsInternal() throws IOException {
+        try (TestPort port = new TestPort();
+                RawHttp2 client = clientThatReadsLittle(port)) {
+            port.node.silent = true;
+            sendThroughGrpc(client, KVGrpc.getPutMethod(), RawHttp2.framed(PUT));
+            await().until(() -> {
+                synchronized (port.node) {
+                    return !port.node.unanswered.isEmpty();
+                }
+            });
+
+            port.port.abandon();
+
+            client.await(Http2FrameTypes.RST_STREAM);
+            assertThat(client.soFar(1).fields).containsEntry("reset", code(Http2Error.INTERNAL_ERROR));
+        }
+    }
+
+    @Test
+    void stream_thatIsStuckWhenTheNodeStops_endsSoThatItIsOpenedAgain() throws IOException {
+        try (TestPort port = portWithLongSnapshots();
+                RawHttp2 client = clientThatReadsLittle(port)) {
+            client.call(1, MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance())
+                    .await(Http2FrameTypes.DATA);
+
+            port.port.abandon();
+
+            client.await(Http2FrameTypes.RST_STREAM);
+            assertThat(client.soFar(1).fields).containsEntry("reset", code(Http2Error.REFUSED_STREAM));
+        }
+    }
+
+    @Test
+    @Tag("timing")
+    void finiteStream_whenThePortCloses_getsTheTimeToFinish() throws Exception {
+        try (TestPort port = portWithLongSnapshots();
+                RawHttp2 client = clientThatReadsLittle(port)) {
+            client.call(1, MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance())
+                    .await(Http2FrameTypes.DATA);
+
+            CompletableFuture<Void> closed = CompletableFuture.runAsync(port.port::close);
+            client.await(Http2FrameTypes.GO_AWAY);
+            client.allow(0, 8 << 20).allow(1, 8 << 20);
+            client.await(Http2FrameTypes.HEADERS);
+
+            assertThat(client.soFar(1).fields).containsEntry("grpc-status", "0");
+            closed.get();
+        }
+    }
+
+    private static TestPort portWithLongSnapshots() throws IOException {
+        EchoStream streams = new EchoStream();
+        streams.answerSnapshotsWith(32);
+        return new TestPort(TestPort.LIMITS, streams.table());
+    }
+}
