@@ -29,7 +29,18 @@ final class KeySampleComparison {
     private static final ChangeChunk.Limit CHANGES = new ChangeChunk.Limit(CHANGED_KEYS, 2 << 20, 2 << 20);
 
     /** A read to send to the source, and this site's own result for it. */
-    private record Probe(RangeRequest.Builder read, List<KeyValue> expected) {}
+    private record Probe(RangeRequest.Builder read, List<KeyValue> expected) {
+        /** etcd 3.7 leaves the leases out of an answer without values. */
+        boolean matches(List<KeyValue> found) {
+            return read.getKeysOnly() ? withoutLeases(found).equals(withoutLeases(expected)) : found.equals(expected);
+        }
+
+        private static List<KeyValue> withoutLeases(List<KeyValue> keys) {
+            return keys.stream()
+                    .map(key -> key.toBuilder().clearLease().build())
+                    .toList();
+        }
+    }
 
     private final long revision;
     private final List<Probe> probes = new ArrayList<>();
@@ -77,7 +88,7 @@ final class KeySampleComparison {
         RangeRequest read =
                 probe.read().setRevision(revision).setSerializable(true).build();
         return source.download(KVGrpc.getRangeMethod(), read, SourceClient.ANSWER_TIMEOUT)
-                .thenApply(answer -> answer.getKvsList().equals(probe.expected()) ? Content.SAME : Content.DIFFERENT)
+                .thenApply(answer -> probe.matches(answer.getKvsList()) ? Content.SAME : Content.DIFFERENT)
                 .exceptionallyCompose(
                         failure -> CallFailureMessages.reason(failure).equals(KvError.COMPACTED.text())
                                 ? CompletableFuture.completedFuture(Content.NOT_COMPARED)
