@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrpc;
+import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.node.error.KvError;
@@ -42,6 +43,10 @@ public final class StreamCall<R extends Message> {
             KVGrpc.getRangeStreamMethod().getFullMethodName(),
             WatchGrpc.getWatchMethod().getFullMethodName(),
             ElectionGrpc.getObserveMethod().getFullMethodName());
+
+    private static final Set<String> FINITE = Set.of(
+            KVGrpc.getRangeStreamMethod().getFullMethodName(),
+            MaintenanceGrpc.getSnapshotMethod().getFullMethodName());
 
     private final Outlet<R> outlet;
     private final String method;
@@ -126,6 +131,11 @@ public final class StreamCall<R extends Message> {
     /** Whether the stream has been open for the given time without any request. */
     public boolean isSilentFor(long nowNanos, long timeoutNanos) {
         return !asked && nowNanos - openedNanos >= timeoutNanos;
+    }
+
+    /** Whether the stream ends by itself, as a list or a backup does. */
+    public boolean isFinite() {
+        return FINITE.contains(method);
     }
 
     public boolean reportsKeys() {

@@ -205,6 +205,14 @@ public final class OpenStreamTracker {
                 .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == memberId);
     }
 
+    /** Ends the streams that would never finish, and those that are opened later. */
+    public void beginClosing() {
+        closed = true;
+        streams.stream()
+                .filter(stream -> !stream.isFinite())
+                .forEach(stream -> stream.fail(new KvException.Failed(KvError.STOPPED)));
+    }
+
     /** Ends every stream, including those that are opened later. */
     public void close() {
         closed = true;

@@ -279,11 +279,11 @@ public final class ClientPort implements AutoCloseable {
         securityLog.close();
     }
 
-    /** Stops accepting calls, ends all streams, and gives open calls 2 s to finish before it ends them. Blocks. */
+    /** Stops accepting calls, ends endless streams such as watches, and gives all other calls 2 s to finish. Blocks. */
     @Override
     public void close() {
         health.close();
-        openStreams.close();
+        openStreams.beginClosing();
         inProcess.shutdown();
         servers.forEach(Server::shutdown);
         http.close();
@@ -296,6 +296,7 @@ public final class ClientPort implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        openStreams.close();
         inProcess.abandon();
         servers.forEach(Server::shutdownNow);
         readPool.shutdownNow();
