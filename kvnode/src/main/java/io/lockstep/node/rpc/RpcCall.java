@@ -8,14 +8,18 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.auth.Credentials;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.mvcc.SpilledResponse;
+import io.lockstep.proto.metadata.ResponseMetadata;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,10 +55,19 @@ public final class RpcCall {
     /** The error with which a learner rejects this client; it depends on the client's version. */
     private KvError learnerRefusal = KvError.LEARNER_NOT_SUPPORTED;
 
+    /** Set before the call is passed to its service. */
+    private boolean isFromEtcdsGoClient;
+
     /** How the read was served. Written before the answer completes. */
     private @Nullable ReadPath path;
 
     private long ageMillis;
+
+    /** This field and the next describe a write. They are written before the answer completes. */
+    private @Nullable String ackMissing;
+
+    private @Nullable String numbered;
+
     /** Set before the call is passed to its service. */
     private Function<RpcCall, Optional<String>> userLookup = call -> Optional.empty();
 
@@ -186,6 +199,14 @@ public final class RpcCall {
         return isPage;
     }
 
+    public void setFromEtcdsGoClient(boolean given) {
+        isFromEtcdsGoClient = given;
+    }
+
+    public boolean isFromEtcdsGoClient() {
+        return isFromEtcdsGoClient;
+    }
+
     public void setLearnerRefusal(KvError error) {
         learnerRefusal = error;
     }
@@ -240,18 +261,42 @@ public final class RpcCall {
         ageMillis = provenAgeMillis;
     }
 
-    /**
-     * Returns the trailers or HTTP headers that report how the read was served. They are empty for a linearizable read,
-     * unless the client has set consistency options in its metadata.
-     */
-    public Map<String, String> servedHeaders() {
+    /** Notes which members or sites have not confirmed the write, before its answer is complete. */
+    public void acknowledgedWithout(List<Long> missing) {
+        ackMissing = missing.isEmpty()
+                ? "none"
+                : missing.stream().map(Long::toHexString).collect(Collectors.joining(","));
+    }
+
+    /** Notes that the write was deduplicated by its {@link #requestId}, before its answer is complete. */
+    public void numbered(boolean repeated) {
+        numbered = repeated ? "repeated" : "executed";
+    }
+
+    /** Returns the trailers or HTTP headers for clients that can't read Lockstep's fields of the answer. */
+    public Map<String, String> responseMetadata() {
+        if (ackMissing == null && numbered == null) {
+            return readMetadata();
+        }
+        Map<String, String> metadata = new HashMap<>();
+        if (ackMissing != null) {
+            metadata.put(ResponseMetadata.ACK_MISSING, ackMissing);
+        }
+        if (numbered != null) {
+            metadata.put(ResponseMetadata.NUMBERED, numbered);
+        }
+        return metadata;
+    }
+
+    /** A linearizable read has no such metadata, unless the client has set consistency options in its own. */
+    private Map<String, String> readMetadata() {
         ReadPath by = path;
         if (by == null || (by == ReadPath.READ_PATH_LINEARIZABLE && !consistency.given())) {
             return Map.of();
         }
         return ageMillis == StalenessProvider.UNPROVEN
-                ? Map.of("lockstep-served", nameOf(by))
-                : Map.of("lockstep-served", nameOf(by), "lockstep-staleness-millis", Long.toString(ageMillis));
+                ? Map.of(ResponseMetadata.SERVED, nameOf(by))
+                : Map.of(ResponseMetadata.SERVED, nameOf(by), ResponseMetadata.STALENESS, Long.toString(ageMillis));
     }
 
     /** Returns the spelling that metadata and metrics use: linearizable, stale, bounded or min_revision. */

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrantResponse;
 import io.lockstep.api.LeaseGrpc;
@@ -175,6 +177,30 @@ class LeaseTest {
             assertThat(stream.failure().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         }
         cluster.heal();
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(keepAlive(left, lease)).isEqualTo(60));
+    }
+
+    @Test
+    void leases_withoutAMajority_areListedOnlyForEtcdsGoClient() {
+        long lease = grant(0, 60).getID();
+        int left = (cluster.awaitLeader() + 1) % 3;
+        LeaseLeasesRequest list = LeaseLeasesRequest.getDefaultInstance();
+        leases(left).leaseLeases(list);
+        Metadata ofGoClient = new Metadata();
+        ofGoClient.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), "3.7");
+        cluster.isolate(left);
+        try {
+            assertThatThrownBy(() -> leases(left).leaseLeases(list)).hasMessageContaining("UNAVAILABLE");
+            assertThat(leases(left)
+                            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(ofGoClient))
+                            .leaseLeases(list)
+                            .getLeasesList())
+                    .extracting(LeaseStatus::getID)
+                    .contains(lease);
+        } finally {
+            cluster.heal();
+        }
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(keepAlive(left, lease)).isEqualTo(60));
     }

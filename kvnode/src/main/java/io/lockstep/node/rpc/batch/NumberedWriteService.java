@@ -167,6 +167,7 @@ public final class NumberedWriteService {
                 .addWrites(write)
                 .build();
         return batch(one, call).thenApply(answer -> {
+            call.numbered(answer.getRepeated());
             @SuppressWarnings("unchecked") // Each request has one response type.
             R response = (R) BatchMessages.response(answer.getResults(0), answer.getHeader());
             if (response == null) {

@@ -14,6 +14,7 @@ import io.lockstep.node.rpc.http.page.GatewayErrors;
 import io.lockstep.node.rpc.http.page.HttpEndpoint;
 import io.lockstep.node.rpc.http.page.HttpEndpointResponse;
 import io.lockstep.node.rpc.http.page.RequestTarget;
+import io.lockstep.proto.metadata.ResponseMetadata;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -43,6 +44,8 @@ import org.slf4j.LoggerFactory;
 final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final String ALLOWED_HEADERS =
             "accept, content-type, authorization, " + String.join(", ", ConsistencyHeaders.HEADERS);
+
+    private static final String EXPOSED_HEADERS = String.join(", ", ResponseMetadata.ALL);
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpRequestHandler.class);
 
@@ -197,7 +200,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     /** Sets the CORS headers that every answer has, as in etcd. A web page may also use Lockstep's own headers. */
     static void allowOrigins(HttpHeaders headers) {
         headers.set("access-control-allow-headers", ALLOWED_HEADERS);
-        headers.set("access-control-expose-headers", "lockstep-served, lockstep-staleness-millis");
+        headers.set("access-control-expose-headers", EXPOSED_HEADERS);
         headers.set("access-control-allow-methods", "POST, GET, OPTIONS, PUT, DELETE");
         headers.set("access-control-allow-origin", "*");
     }

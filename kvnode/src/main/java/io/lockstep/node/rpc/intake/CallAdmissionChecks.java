@@ -105,6 +105,7 @@ public final class CallAdmissionChecks {
         call.setCredentials(call.credentials().withTokenOf(metadata));
         // etcd rejects a version that is not UTF-8. grpc-java hides non-ASCII bytes, so all of them are rejected here.
         String version = firstOf(metadata, CLIENT_API_VERSION);
+        call.setFromEtcdsGoClient(version != null);
         if (version != null && version.indexOf(REPLACEMENT) >= 0) {
             throw new KvException.Rejected(KvError.INVALID_CLIENT_API_VERSION);
         }

@@ -115,12 +115,13 @@ public final class AckLevelWriter {
         }
         if (ack == Ack.ACK_SITES) {
             return siteAcks.submit(
-                    command,
-                    call,
-                    () -> propose(command, call).thenApply(here -> {
-                        call.phases().enter(Phase.OTHERS);
-                        return here;
-                    }));
+                            command,
+                            call,
+                            () -> propose(command, call).thenApply(here -> {
+                                call.phases().enter(Phase.OTHERS);
+                                return here;
+                            }))
+                    .thenApply(write -> withMissingNoted(write, call));
         }
         CompletableFuture<AckedWrite> done = propose(command, call);
         return ack == Ack.ACK_ALL ? done.thenCompose(here -> awaitAllMembers(here, call)) : done;
@@ -192,7 +193,12 @@ public final class AckLevelWriter {
         call.phases().enter(Phase.OTHERS);
         CompletableFuture<List<Long>> missing =
                 submitter.appliedEverywhere(call.clientId(), here.responseBytes(), call.deadlineNanos());
-        return missing.thenApply(ids ->
-                new AckedWrite(here.header().toBuilder().addAllAckMissing(ids).build(), here.response()));
+        return missing.thenApply(ids -> withMissingNoted(
+                new AckedWrite(here.header().toBuilder().addAllAckMissing(ids).build(), here.response()), call));
+    }
+
+    private static AckedWrite withMissingNoted(AckedWrite write, RpcCall call) {
+        call.acknowledgedWithout(write.header().getAckMissingList());
+        return write;
     }
 }

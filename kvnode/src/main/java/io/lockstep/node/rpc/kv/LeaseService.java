@@ -14,6 +14,8 @@ import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.LeaseRevokeResponse;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.LeaseTimeToLiveResponse;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.LeaseRenewer;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
@@ -116,7 +118,18 @@ public final class LeaseService {
         return reads.ofCluster(call, cost, new LeaseTimeToLiveRead(request, leases));
     }
 
+    /**
+     * etcd lists the leases that the member knows, so {@code etcdctl lease list} has no timeout, and would repeat the
+     * call for minutes without a leader, or at a standby without its source. Only its library gets such a list, since other callers rely on a complete one.
+     */
     private CompletableFuture<LeaseLeasesResponse> leases(LeaseLeasesRequest request, RpcCall call) {
-        return reads.linearizable(call, ReadExecutor.Cost.SCAN, new LeaseListRead(leases));
+        LeaseListRead list = new LeaseListRead(leases);
+        return reads.linearizable(call, ReadExecutor.Cost.SCAN, list).exceptionallyCompose(failure -> {
+            boolean unavailable = KvException.causeOf(failure) instanceof KvException.Failed failed
+                    && failed.error().code() == KvError.Code.UNAVAILABLE;
+            return unavailable && call.isFromEtcdsGoClient()
+                    ? reads.local(call, ReadExecutor.Cost.SCAN, list)
+                    : CompletableFuture.failedFuture(failure);
+        });
     }
 }

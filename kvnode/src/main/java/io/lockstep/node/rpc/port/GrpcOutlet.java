@@ -42,7 +42,7 @@ final class GrpcOutlet<R> implements StreamCall.Outlet<R> {
             sendHeaders();
         }
         try {
-            call.close(status, GrpcReply.metadata(opened.servedHeaders()));
+            call.close(status, GrpcReply.metadata(opened.responseMetadata()));
         } catch (IllegalStateException closed) {
             // gRPC has closed the call itself because it could not send an answer, and has notified the client.
         }

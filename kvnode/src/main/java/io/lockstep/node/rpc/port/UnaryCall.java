@@ -190,6 +190,6 @@ final class UnaryCall<Q extends Message, R> {
     void close(Status status) {
         metrics.took(call);
         metrics.ended(status);
-        reply.close(status, call.servedHeaders());
+        reply.close(status, call.responseMetadata());
     }
 }

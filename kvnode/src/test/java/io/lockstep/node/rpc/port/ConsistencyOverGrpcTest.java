@@ -185,6 +185,7 @@ class ConsistencyOverGrpcTest {
         assertThat(header.getRevision()).isEqualTo(3);
         assertThat(with("lockstep-ack", "all").put(put().build()).getHeader().getAckMissingList())
                 .containsExactly(5L, 9L);
+        assertThat(trailers.get().get(key("lockstep-ack-missing"))).isEqualTo("5,9");
     }
 
     @Test

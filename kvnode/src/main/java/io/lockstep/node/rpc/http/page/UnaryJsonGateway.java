@@ -121,7 +121,7 @@ final class UnaryJsonGateway<Q extends Message, R> {
     }
 
     private HttpEndpointResponse success(R response, RpcCall call, boolean strict) {
-        Map<String, String> headers = new HashMap<>(call.servedHeaders());
+        Map<String, String> headers = new HashMap<>(call.responseMetadata());
         headers.put("content-type", "application/json");
         headers.put("grpc-metadata-content-type", "application/grpc");
         SpilledResponse spilledResponse = call.spilledResponse();

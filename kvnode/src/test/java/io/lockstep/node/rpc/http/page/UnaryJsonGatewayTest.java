@@ -86,10 +86,10 @@ class UnaryJsonGatewayTest {
                 "maintenance/status",
                 "{}",
                 200,
-                "{" + readHeader(1, STALE) + ",\"version\":\"3.5.30\",\"dbSize\":\"20480\",\"leader\":\""
+                "{" + readHeader(1, STALE) + ",\"version\":\"3.7.5\",\"dbSize\":\"20480\",\"leader\":\""
                         + Long.toUnsignedString(FakeNode.MEMBER_ID)
                         + "\",\"raftIndex\":\"12\",\"raftTerm\":\"3\",\"raftAppliedIndex\":\"11\",\"dbSizeInUse\":\"16384\","
-                        + "\"storageVersion\":\"3.5.0\",\"downgradeInfo\":{},"
+                        + "\"storageVersion\":\"3.7.0\",\"downgradeInfo\":{},"
                         + "\"lockstep_version\":\"0.1.0-test\",\"feature_level\":1,\"known_feature_level\":"
                         + FeatureLevel.SUPPORTED + "}");
         answers(
