@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param path how the member answered the read
  * @param staleness the result contains every write that was acknowledged at least this long before the request was
  *     sent. It is empty if the member has proven no bound: an etcd never does, and a Lockstep member only after its
- *     first exchange with the leader
+ *     first exchange with the leader. It is also empty for a stale read through etcd's grpc-proxy, which has a cache
  * @param member the id (unsigned) of the member that answered
  * @param revision the revision of the state that was read
  */

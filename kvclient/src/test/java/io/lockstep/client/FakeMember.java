@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -20,6 +21,7 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.client.internal.call.CallAttempt;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.node.error.KvError;
+import io.lockstep.proto.metadata.ResponseMetadata;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -148,11 +150,22 @@ final class FakeMember implements AutoCloseable {
             boolean insists = "true".equals(headers.get(CallAttempt.HAS_LEADER));
             insisted.add(insists);
             if (!insists || !leaderless) {
-                return next.startCall(call, headers);
+                return next.startCall(withServedTrailer(call), headers);
             }
             call.close(Status.UNAVAILABLE.withDescription("etcdserver: no leader"), new Metadata());
             return new ServerCall.Listener<>() {};
         }
+    }
+
+    /** Without this trailer, the client would take the answers for those of a proxy's cache. */
+    private static <Q, A> ServerCall<Q, A> withServedTrailer(ServerCall<Q, A> call) {
+        return new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+            @Override
+            public void close(Status status, Metadata trailers) {
+                trailers.put(Metadata.Key.of(ResponseMetadata.SERVED, Metadata.ASCII_STRING_MARSHALLER), "stale");
+                super.close(status, trailers);
+            }
+        };
     }
 
     KVGrpc.KVImplBase service() {
@@ -177,8 +190,10 @@ final class FakeMember implements AutoCloseable {
     private final class Kv extends KVGrpc.KVImplBase {
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
-            RangeResponse good =
-                    RangeResponse.newBuilder().setHeader(header).setCount(1).build();
+            RangeResponse good = RangeResponse.newBuilder()
+                    .setHeader(header.toBuilder().setRevision(Math.max(header.getRevision(), request.getMinRevision())))
+                    .setCount(1)
+                    .build();
             if (request.getKey().equals(PROBED)) {
                 probes.incrementAndGet();
                 late.schedule(() -> answerWell(observer, good), delayMillis, TimeUnit.MILLISECONDS);

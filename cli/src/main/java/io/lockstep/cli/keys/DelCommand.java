@@ -65,6 +65,7 @@ final class DelCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, OutputBuffer out) {
+        ack.checkServer(client, console());
         DeleteRangeResponse answer = InterruptibleWait.await(client.raw().delete(request()));
         if (answer.getHeader().hasRevisionKnown() && output.format == Format.simple) {
             out.line("accepted"); // the number of deleted keys is not known yet

@@ -21,7 +21,7 @@ final class ResponseHeaderNotes {
         List<String> names = MemberNamesAndEndpoints.names(client, List.of(header.getMemberId()));
         String served = header.getServed().name().replace(PREFIX, "").toLowerCase(Locale.ROOT);
         String bound = !header.hasStalenessMillis()
-                ? "staleness unknown: the member has not yet confirmed how current it is"
+                ? "staleness unknown: the member has not yet confirmed how current it is, or a proxy has answered"
                 : header.getStalenessMillis() == 0
                         ? "not stale"
                         : "at most " + header.getStalenessMillis() + " ms stale";

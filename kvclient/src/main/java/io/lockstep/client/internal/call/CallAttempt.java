@@ -200,7 +200,9 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        A message = answer;
+        A message = answer == null
+                ? null
+                : ReadGuarantees.withoutUnprovenBound(call.spec().request(), answer, trailers);
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
                 && sentTracer.hasAnswerBegun()
                 && call.spec().kind() != RetryingCall.Kind.WRITE) {

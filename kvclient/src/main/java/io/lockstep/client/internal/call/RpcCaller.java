@@ -11,6 +11,7 @@ import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.RequestOp;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.client.ClientException;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Starts calls with one timeout. Any thread may use it. Its futures complete on the event loop, so they reach users
@@ -49,13 +51,41 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
     }
 
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
-        return rangeCall(request, Integer.MAX_VALUE).start();
+        return checked(request, read -> rangeCall(read, Integer.MAX_VALUE).start());
     }
 
     public CompletableFuture<RangeResponse> page(RangeRequest request, int maxBytes) {
-        RetryingCall<RangeRequest, RangeResponse> call = rangeCall(request, maxBytes);
-        PageHeader.addTo(call.headers());
-        return call.start();
+        return checked(request, read -> {
+            RetryingCall<RangeRequest, RangeResponse> call = rangeCall(read, maxBytes);
+            PageHeader.addTo(call.headers());
+            return call.start();
+        });
+    }
+
+    /** If the server has ignored a bound or a minimum revision, a linearizable read meets either, or nothing can. */
+    private CompletableFuture<RangeResponse> checked(
+            RangeRequest request, Function<RangeRequest, CompletableFuture<RangeResponse>> send) {
+        CompletableFuture<RangeResponse> first = send.apply(request);
+        if (!ReadGuarantees.needsCheck(request)) {
+            return first;
+        }
+        return Futures.cancelling(first, first.thenCompose(answer -> {
+            if (ReadGuarantees.isMet(request, answer.getHeader())) {
+                return CompletableFuture.completedFuture(answer);
+            }
+            if (!request.getSerializable()) {
+                throw belowMinimum(answer.getHeader(), request.getMinRevision());
+            }
+            return checked(request.toBuilder().setSerializable(false).build(), send);
+        }));
+    }
+
+    /** Ends with a member's own words for a revision that its cluster lacks, which sessions and {@code kv} match. */
+    private ClientException belowMinimum(ResponseHeader answered, long minRevision) {
+        return refusal(
+                Status.Code.OUT_OF_RANGE,
+                "the server or a proxy has ignored the minimum revision " + minRevision + ", and answered at "
+                        + answered.getRevision() + ": required revision is a future revision");
     }
 
     private RetryingCall<RangeRequest, RangeResponse> rangeCall(RangeRequest request, int maxBytes) {
@@ -85,7 +115,18 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
     public CompletableFuture<TxnResponse> txn(TxnRequest request) {
         boolean near = request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
         RetryingCall.Kind read = near ? RetryingCall.Kind.NEAR_READ : RetryingCall.Kind.READ;
-        return call(KVGrpc.getTxnMethod(), request, mayWrite(request) ? RetryingCall.Kind.WRITE : read);
+        if (mayWrite(request)) {
+            return call(KVGrpc.getTxnMethod(), request, RetryingCall.Kind.WRITE);
+        }
+        CompletableFuture<TxnResponse> answer = call(KVGrpc.getTxnMethod(), request, read);
+        return request.getMinRevision() <= 0
+                ? answer
+                : Futures.map(answer, found -> {
+                    if (found.getHeader().getRevision() < request.getMinRevision()) {
+                        throw belowMinimum(found.getHeader(), request.getMinRevision());
+                    }
+                    return found;
+                });
     }
 
     /** Whether either branch, including nested transactions, may write. Such a transaction is not safe to retry. */
