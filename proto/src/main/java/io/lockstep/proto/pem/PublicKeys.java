@@ -6,10 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.EdECPrivateKey;
 import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.spec.ECFieldFp;
 import java.security.spec.ECParameterSpec;
@@ -66,7 +69,7 @@ public final class PublicKeys {
     /**
      * Derives the public key from a private key.
      *
-     * @throws GeneralSecurityException if the key is neither a complete RSA key nor an EC key on a NIST curve
+     * @throws GeneralSecurityException if the key is none of a complete RSA key, an EC key on a NIST curve, and an EdDSA key
      */
     public static PublicKey of(PrivateKey key) throws GeneralSecurityException {
         if (key instanceof RSAPrivateCrtKey rsa) {
@@ -74,8 +77,28 @@ public final class PublicKeys {
                     .generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent()));
         } else if (key instanceof ECPrivateKey ec && ec.getParams().getCurve().getField() instanceof ECFieldFp field) {
             return of(ec, field.getP());
+        } else if (key instanceof EdECPrivateKey edwards && edwards.getBytes().isPresent()) {
+            return of(edwards, edwards.getBytes().get());
         }
         throw new InvalidKeySpecException("the public key can't be derived from this private key");
+    }
+
+    /** The JDK derives such a key only when it generates a pair, whose private key is just the random bytes. */
+    private static PublicKey of(EdECPrivateKey key, byte[] secret) throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EdDSA");
+        generator.initialize(key.getParams(), new SecureRandom() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public void nextBytes(byte[] bytes) {
+                System.arraycopy(secret, 0, bytes, 0, Math.min(secret.length, bytes.length));
+            }
+        });
+        PublicKey derived = generator.generateKeyPair().getPublic();
+        if (!isPair(key, derived)) {
+            throw new InvalidKeySpecException("this Java can't derive the public key");
+        }
+        return derived;
     }
 
     /**

@@ -24,6 +24,7 @@ import java.security.PublicKey;
 import java.security.interfaces.ECKey;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.EdECKey;
 import java.security.interfaces.RSAKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public record JwtKeys(JWSAlgorithm algorithm, JWSVerifier verifier, Optional<JWS
     /**
      * Loads and validates the keys.
      *
-     * @param method HS, RS, PS or ES, followed by 256, 384 or 512
+     * @param method HS, RS, PS or ES, followed by 256, 384 or 512; or EdDSA
      * @param publicKey a PEM file with a public key or certificate; if null, the key is derived from the private one
      * @param privateKey a PEM file, or for HS a file with the secret; if null, tokens are verified but not issued
      * @throws IllegalArgumentException with a one-line message that says what is wrong
@@ -51,11 +52,11 @@ public record JwtKeys(JWSAlgorithm algorithm, JWSVerifier verifier, Optional<JWS
         try {
             return switch (method) {
                 case "HS256", "HS384", "HS512" -> secret(JWSAlgorithm.parse(method), privateKey);
-                case "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512" ->
+                case "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA" ->
                     pair(JWSAlgorithm.parse(method), publicKey, privateKey);
                 default ->
-                    throw new IllegalArgumentException(
-                            "sign-method \"" + method + "\" is none of HS, RS, PS, ES with 256, 384 or 512");
+                    throw new IllegalArgumentException("sign-method \"" + method
+                            + "\" is neither EdDSA nor one of HS, RS, PS, ES with 256, 384 or 512");
             };
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
@@ -108,12 +109,20 @@ public record JwtKeys(JWSAlgorithm algorithm, JWSVerifier verifier, Optional<JWS
             throw new IllegalArgumentException(
                     "pub-key \"" + publicFile + "\" is not the public key of priv-key \"" + privateFile + "\"");
         }
-        JWSVerifier verifier =
-                shown instanceof RSAPublicKey rsa ? new RSASSAVerifier(rsa) : new ECDSAVerifier((ECPublicKey) shown);
-        return new JwtKeys(algorithm, verifier, Optional.ofNullable(key == null ? null : signer(key)));
+        return new JwtKeys(algorithm, verifier(shown), Optional.ofNullable(key == null ? null : signer(key)));
+    }
+
+    private static JWSVerifier verifier(PublicKey key) throws JOSEException {
+        if (key instanceof EdECKey) {
+            return new JdkEd25519.Verifier(key);
+        }
+        return key instanceof RSAPublicKey rsa ? new RSASSAVerifier(rsa) : new ECDSAVerifier((ECPublicKey) key);
     }
 
     private static JWSSigner signer(PrivateKey key) throws JOSEException {
+        if (key instanceof EdECKey) {
+            return new JdkEd25519.Signer(key);
+        }
         return key instanceof ECPrivateKey ec ? new ECDSASigner(ec) : new RSASSASigner(key);
     }
 
@@ -121,7 +130,7 @@ public record JwtKeys(JWSAlgorithm algorithm, JWSVerifier verifier, Optional<JWS
         String found = kind(key);
         String needed = JWSAlgorithm.Family.EC.contains(algorithm)
                 ? "EC key on " + Curve.forJWSAlgorithm(algorithm).iterator().next()
-                : "RSA key";
+                : algorithm.equals(JWSAlgorithm.EdDSA) ? "Ed25519 key" : "RSA key";
         if (!found.equals(needed)) {
             throw new IllegalArgumentException(
                     "\"" + file + "\" is an " + found + ", and " + algorithm + " needs an " + needed);
@@ -137,6 +146,6 @@ public record JwtKeys(JWSAlgorithm algorithm, JWSVerifier verifier, Optional<JWS
             Curve curve = Curve.forECParameterSpec(ec.getParams());
             return "EC key on " + (curve == null ? "another curve" : curve);
         }
-        return key.getAlgorithm() + " key";
+        return (key instanceof EdECKey edwards ? edwards.getParams().getName() : key.getAlgorithm()) + " key";
     }
 }

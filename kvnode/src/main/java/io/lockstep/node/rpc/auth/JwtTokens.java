@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jwt.JWTClaimNames;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.lockstep.api.auth.User;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The auth revision alone does not reveal that a token comes from another cluster with the same keys, or from this
  * cluster before it was restored from a backup. So a token also has a digest of the cluster id and of the user's salted
  * password hash.
+ *
+ * <p>A member without the private key may get its tokens from a service of the operator, which can't know that digest.
+ * So it checks a token without the digest as etcd does.
  */
 public final class JwtTokens implements AuthTokenProvider {
     private static final String USER = "username";
@@ -102,19 +106,31 @@ public final class JwtTokens implements AuthTokenProvider {
                 return null;
             }
             JWTClaimsSet claims = signed.getJWTClaimsSet();
-            Date expires = claims.getExpirationTime();
             String user = claims.getStringClaim(USER);
             Long revision = claims.getLongClaim(REVISION);
-            if (expires == null || user == null || user.isEmpty() || revision == null) {
+            if (user == null || user.isEmpty() || revision == null) {
                 return null;
             }
             Principal principal = new Principal(user, revision);
-            boolean counts = expires.getTime() > wallMillis.getAsLong()
-                    && isOfThisCluster(principal, claims.getStringClaim(LOG_IN), now);
-            return counts ? principal : null;
+            String logIn = claims.getStringClaim(LOG_IN);
+            boolean isFromOutside = logIn == null && keys.signer().isEmpty();
+            boolean expires = claims.getExpirationTime() != null;
+            // No change of users would ever end a token with a future revision.
+            boolean counts = isFromOutside
+                    ? Long.compareUnsigned(revision, now.revision()) <= 0
+                            && (expires || !claims.getClaims().containsKey(JWTClaimNames.EXPIRATION_TIME))
+                    : expires && isOfThisCluster(principal, logIn, now);
+            return counts && isCurrent(claims) ? principal : null;
         } catch (ParseException | JOSEException | RuntimeException forged) {
             return null;
         }
+    }
+
+    private boolean isCurrent(JWTClaimsSet claims) {
+        long nowMillis = wallMillis.getAsLong();
+        Date from = claims.getNotBeforeTime();
+        Date until = claims.getExpirationTime();
+        return (from == null || from.getTime() <= nowMillis) && (until == null || until.getTime() > nowMillis);
     }
 
     private boolean isOfThisCluster(Principal principal, @Nullable String logIn, Permissions now) {

@@ -144,7 +144,7 @@ class JwtKeysTest {
             refused(method, null, dir).contains(dir + "\" is a directory");
             refused(method, null, null).contains("needs").contains("priv-key");
         }
-        refused("none", null, null).contains("sign-method \"none\" is none of");
+        refused("none", null, null).contains("sign-method \"none\" is neither EdDSA nor");
     }
 
     private static AbstractStringAssert<?> refused(String method, @Nullable Path pub, @Nullable Path key) {
@@ -152,5 +152,16 @@ class JwtKeysTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .message()
                 .doesNotContain("\n");
+    }
+
+    @Test
+    void ed25519Key_isTakenWithOrWithoutItsPublicKey() throws Exception {
+        KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+
+        assertGood(JwtKeys.load("EdDSA", null, pkcs8(pair)));
+        assertGood(JwtKeys.load("EdDSA", x509(pair), pkcs8(pair)));
+        refused("ES256", null, pkcs8(pair)).contains("is an Ed25519 key, and ES256 needs");
+        refused("EdDSA", null, pkcs8(KeyPairGenerator.getInstance("Ed448").generateKeyPair()))
+                .contains("is an Ed448 key, and EdDSA needs an Ed25519 key");
     }
 }

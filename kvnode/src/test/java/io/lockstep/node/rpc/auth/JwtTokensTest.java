@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
@@ -21,6 +22,7 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Date;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +63,9 @@ class JwtTokensTest {
         if (method.startsWith("HS")) {
             return JwtKeys.load(method, null, Files.writeString(dir.resolve("secret"), SECRET));
         }
-        KeyPair pair = method.startsWith("ES") ? ellipticPair(method) : rsa;
+        KeyPair pair = method.equals("EdDSA")
+                ? KeyPairGenerator.getInstance("Ed25519").generateKeyPair()
+                : method.startsWith("ES") ? ellipticPair(method) : rsa;
         Path pub = pem("PUBLIC KEY", pair.getPublic().getEncoded());
         return JwtKeys.load(method, pub, pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
     }
@@ -81,7 +85,7 @@ class JwtTokensTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"HS256", "HS512", "RS256", "RS512", "PS256", "PS384", "ES256", "ES384", "ES512"})
+    @ValueSource(strings = {"HS256", "HS512", "RS256", "RS512", "PS256", "PS384", "ES256", "ES384", "ES512", "EdDSA"})
     void token_issued_isAccepted(String method) throws Exception {
         JwtTokens tokens = tokens(method);
         assertThat(tokens.principal(tokens.issue("ann", USERS), USERS)).isEqualTo(new Principal("ann", 7));
@@ -95,9 +99,10 @@ class JwtTokensTest {
         assertThat(tokens.principal(token, USERS)).isNull();
     }
 
-    @Test
-    void token_changed_isRefused() throws Exception {
-        JwtTokens tokens = tokens("RS256");
+    @ParameterizedTest
+    @ValueSource(strings = {"RS256", "EdDSA"})
+    void token_changed_isRefused(String method) throws Exception {
+        JwtTokens tokens = tokens(method);
         String[] parts = tokens.issue("ann", USERS).split("\\.", -1);
         String claims = new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8);
         String root = Base64.getUrlEncoder()
@@ -175,5 +180,37 @@ class JwtTokensTest {
         assertThat(tokens.principal(old.serialize(), USERS)).isEqualTo(new Principal("ann", 7));
         assertThat(tokens.principal(old.serialize(), KnownUsers.at(6, "ann", "as stored")))
                 .isNull();
+    }
+
+    @Test
+    void token_ofAnOutsideIssuer_isCheckedAsByEtcdOnlyWithoutThePrivateKey() throws Exception {
+        JwtTokens issuing = tokens("RS256");
+        JwtTokens verifying = tokens(JwtKeys.load("RS256", dir.resolve("PUBLIC-KEY"), null), 1);
+        Date past = new Date(nowMillis - 1_000);
+        Date future = new Date(nowMillis + 60_000);
+
+        assertThat(verifying.principal(outsideToken(past, future), USERS)).isEqualTo(new Principal("root", 7));
+        assertThat(verifying.principal(outsideToken(null, null), USERS)).isNotNull();
+        assertThat(verifying.principal(outsideToken(null, past), USERS)).isNull();
+        assertThat(verifying.principal(outsideToken(future, null), USERS)).isNull();
+        assertThat(verifying.principal(outsideToken(past, future), KnownUsers.at(6, "ann", "as stored")))
+                .as("a token with a future revision")
+                .isNull();
+        assertThat(issuing.principal(outsideToken(past, future), USERS)).isNull();
+        String ofAnotherCluster = tokens(keys("RS256"), 2).issue("ann", USERS);
+        assertThat(verifying.principal(ofAnotherCluster, USERS)).isNull();
+    }
+
+    private static String outsideToken(@Nullable Date from, @Nullable Date until) throws Exception {
+        SignedJWT token = new SignedJWT(
+                new JWSHeader(JWSAlgorithm.RS256),
+                new JWTClaimsSet.Builder()
+                        .claim("username", "root")
+                        .claim("revision", 7)
+                        .notBeforeTime(from)
+                        .expirationTime(until)
+                        .build());
+        token.sign(new RSASSASigner(rsa.getPrivate()));
+        return token.serialize();
     }
 }
