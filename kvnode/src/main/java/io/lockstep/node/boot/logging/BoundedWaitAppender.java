@@ -36,6 +36,7 @@ final class BoundedWaitAppender extends UnsynchronizedAppenderBase<ILoggingEvent
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
 
     private final Appender<ILoggingEvent> target;
+    private final boolean needsCaller;
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
             1,
             1,
@@ -50,7 +51,9 @@ final class BoundedWaitAppender extends UnsynchronizedAppenderBase<ILoggingEvent
     /** The newest write that its caller has left unfinished. The threads that log share it. */
     private volatile Future<?> backlog = CompletableFuture.completedFuture(null);
 
-    BoundedWaitAppender(Appender<ILoggingEvent> target) {
+    /** @param needsCaller whether the target prints the place in the code, which only the logging thread can find */
+    BoundedWaitAppender(Appender<ILoggingEvent> target, boolean needsCaller) {
+        this.needsCaller = needsCaller;
         this.target = target;
         writer.allowCoreThreadTimeOut(true);
         setContext(target.getContext());
@@ -60,6 +63,9 @@ final class BoundedWaitAppender extends UnsynchronizedAppenderBase<ILoggingEvent
     @Override
     protected void append(ILoggingEvent event) {
         event.prepareForDeferredProcessing();
+        if (needsCaller) {
+            event.getCallerData();
+        }
         try {
             Future<?> write = writer.submit(() -> write(event));
             if (!backlog.isDone() || !await(write, WRITE_TIMEOUT)) {

@@ -38,6 +38,10 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
     public static final String LEVEL_PROPERTY = "lockstep.log.level";
     public static final String FORMAT_PROPERTY = "lockstep.log.format";
     public static final String MEMBER_PROPERTY = "lockstep.member";
+
+    /** The logger for settings that are not in effect as they were given. No level hides its warnings. */
+    public static final String SETTINGS_LOGGER = "io.lockstep.node.config.Settings";
+
     private static final long MAX_FILE_BYTES = 20 * FileSize.MB_COEFFICIENT;
     private static final long MAX_TOTAL_BYTES = 200 * FileSize.MB_COEFFICIENT;
     private static final int MAX_FILE_DAYS = 14;
@@ -64,7 +68,7 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
         setLevel(context, System.getProperty(LEVEL_PROPERTY, "info"));
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         Appender<ILoggingEvent> appender =
-                new BoundedWaitAppender(file == null ? console(context) : files(context, file));
+                new BoundedWaitAppender(file == null ? console(context) : files(context, file), isJson());
         RepeatedLogFilter repeated = new RepeatedLogFilter();
         repeated.setContext(context);
         repeated.start();
@@ -102,6 +106,7 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
         for (String library : CHATTY) {
             context.getLogger(library).setLevel(level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN);
         }
+        context.getLogger(SETTINGS_LOGGER).setLevel(Level.WARN);
         context.getLogger(CHANNELS).setLevel(Level.ERROR);
     }
 
@@ -147,10 +152,13 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
         return appender;
     }
 
+    private static boolean isJson() {
+        return "json".equals(System.getProperty(FORMAT_PROPERTY));
+    }
+
     private static Encoder<ILoggingEvent> encoder(LoggerContext context) {
-        LayoutBase<ILoggingEvent> layout = "json".equals(System.getProperty(FORMAT_PROPERTY))
-                ? new JsonLayout()
-                : new LogLayout(System.getProperty(MEMBER_PROPERTY, "-"));
+        LayoutBase<ILoggingEvent> layout =
+                isJson() ? new JsonLayout() : new LogLayout(System.getProperty(MEMBER_PROPERTY, "-"));
         layout.setContext(context);
         layout.start();
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();

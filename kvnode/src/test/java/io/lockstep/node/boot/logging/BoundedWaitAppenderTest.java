@@ -34,7 +34,7 @@ class BoundedWaitAppenderTest {
         };
         target.setContext(context);
         target.start();
-        BoundedWaitAppender appender = new BoundedWaitAppender(target);
+        BoundedWaitAppender appender = new BoundedWaitAppender(target, false);
         appender.start();
         Logger logger = context.getLogger("test");
         logger.addAppender(appender);

@@ -80,10 +80,11 @@ class LogConfiguratorTest {
         List<String> lines = Files.readAllLines(file);
         assertThat(lines).hasSize(2);
         JsonObject failure = JsonParser.parseString(lines.get(0)).getAsJsonObject();
-        assertThat(failure.keySet()).containsExactly("level", "ts", "logger", "msg", "stacktrace");
+        assertThat(failure.keySet()).containsExactly("level", "ts", "logger", "caller", "msg", "stacktrace");
         assertThat(failure.get("level").getAsString()).isEqualTo("warn");
         assertThat(failure.get("ts").getAsString()).matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z");
         assertThat(failure.get("logger").getAsString()).isEqualTo("KvNode");
+        assertThat(failure.get("caller").getAsString()).matches("logging/LogConfiguratorTest.java:\\d+");
         assertThat(failure.get("msg").getAsString()).isEqualTo("key " + forged);
         assertThat(failure.get("stacktrace").getAsString())
                 .startsWith("java.io.IOException: " + forged)
@@ -92,7 +93,7 @@ class LogConfiguratorTest {
                 .doesNotContain("\u001b", "\u009b", "\u2028", "\u202e")
                 .contains("\u00fc");
         assertThat(JsonParser.parseString(lines.get(1)).getAsJsonObject().keySet())
-                .containsExactly("level", "ts", "logger", "msg");
+                .containsExactly("level", "ts", "logger", "caller", "msg");
     }
 
     @Test
@@ -145,5 +146,16 @@ class LogConfiguratorTest {
     void ownConfiguration_onTheClassPath_goesFirst() {
         // The tests of this module bring one.
         assertThat(new LogConfigurator().configure(new LoggerContext())).isEqualTo(ExecutionStatus.INVOKE_NEXT_IF_ANY);
+    }
+
+    @Test
+    void levelError_warningAboutASetting_isStillLogged() throws Exception {
+        Path file = directory.resolve("node.log");
+        LoggerContext context = configured(file, LogConfigurator.LEVEL_PROPERTY, "error");
+        context.getLogger(LogConfigurator.SETTINGS_LOGGER).warn("a setting is ignored");
+        context.getLogger("io.lockstep.node.KvNode").warn("a peer is slow");
+        context.stop();
+
+        assertThat(Files.readAllLines(file)).singleElement().asString().endsWith("a setting is ignored");
     }
 }
