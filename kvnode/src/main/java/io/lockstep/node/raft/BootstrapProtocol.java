@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,9 @@ import org.slf4j.LoggerFactory;
  * <p><b>Why no founder is left out.</b> A member bootstraps only after it has exchanged nonces with all others. So it
  * knows the nonces of those that have not bootstrapped yet. Nonces survive restarts, so founders may start and stop in
  * any order meanwhile.
+ *
+ * <p><b>Why a majority is not enough.</b> Two wiped founders of three would bootstrap a second, empty cluster with the
+ * same id, and outvote the member that has the data.
  */
 final class BootstrapProtocol {
     /** The name of the bootstrap call. It must not change, because members of all releases send it. */
@@ -60,11 +64,19 @@ final class BootstrapProtocol {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final long RETRY_MILLIS = 100;
 
+    /** Founders that start together need a few seconds to reach each other. */
+    private static final Duration FIRST_WARNING = Duration.ofSeconds(10);
+
+    private static final Duration NEXT_WARNING = Duration.ofMinutes(1);
+
     private final RaftConfig config;
     private final Path file;
 
     /** Guarded by this: the bootstrap thread and the event loops of the peer port write it. */
     private FoundingRecord record;
+
+    /** The founders that have not answered. Written by the bootstrap thread, read by the one that reports to systemd. */
+    private volatile List<PeerMember> awaited = List.of();
 
     private BootstrapProtocol(RaftConfig config, Path file, FoundingRecord record) {
         this.config = config;
@@ -169,6 +181,7 @@ final class BootstrapProtocol {
         List<PeerMember> missing = new ArrayList<>(config.cluster().initialMembers());
         missing.remove(config.me());
         FoundingRequest request = request();
+        long warnAtNanos = System.nanoTime() + FIRST_WARNING.toNanos();
         while (!missing.isEmpty()) {
             for (PeerMember member : List.copyOf(missing)) {
                 FoundingReply reply = ask(messenger, member, request);
@@ -182,7 +195,12 @@ final class BootstrapProtocol {
                     return refusal(member);
                 }
             }
+            awaited = List.copyOf(missing);
             if (!missing.isEmpty()) {
+                if (System.nanoTime() - warnAtNanos >= 0) {
+                    LOG.warn("{}", describeWait());
+                    warnAtNanos = System.nanoTime() + NEXT_WARNING.toNanos();
+                }
                 Thread.sleep(RETRY_MILLIS);
             }
         }
@@ -193,6 +211,19 @@ final class BootstrapProtocol {
                 "all initial members have answered: cluster {} is bootstrapped",
                 Long.toHexString(config.cluster().id()));
         return null;
+    }
+
+    /**
+     * Returns an empty string if this member waits for no founder. The advice never is to start without one: this member
+     * can't know whether the cluster is new, or whether it has lost its own disk.
+     */
+    String describeWait() {
+        String addresses =
+                awaited.stream().map(member -> member.address().hostPort()).collect(Collectors.joining(", "));
+        return addresses.isEmpty()
+                ? ""
+                : "this member's first start needs an answer from all members of --initial-cluster, and there is no answer from "
+                        + addresses + ": start the missing members, or check their logs and their peer addresses";
     }
 
     private synchronized FoundingRequest request() {

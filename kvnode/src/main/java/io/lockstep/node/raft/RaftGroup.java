@@ -312,6 +312,11 @@ public final class RaftGroup implements AutoCloseable {
         return view.isInLongCommand();
     }
 
+    /** Says which founders this member still waits for, and what to do; empty if it waits for none. */
+    public String bootstrapWait() {
+        return bootstrap.describeWait();
+    }
+
     /** Returns this member's role, term and log positions. Takes JRaft's locks: avoid on hot paths. */
     public RaftStatus status() {
         RaftNode node = life.node();

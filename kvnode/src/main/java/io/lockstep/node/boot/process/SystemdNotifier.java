@@ -21,7 +21,6 @@ final class SystemdNotifier {
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(200);
-    private static final String WAITING = "STATUS=waiting for a majority of the members\nEXTEND_TIMEOUT_USEC=60000000";
     private static final String READY = "READY=1\nSTATUS=";
 
     private SystemdNotifier() {}
@@ -39,10 +38,10 @@ final class SystemdNotifier {
         try {
             NativeLibraries.prepareJna();
             SystemdNotifySocket systemd = new SystemdNotifySocket(socket);
-            systemd.send(WAITING);
+            systemd.send(waiting(node));
             while (!serves(node)) {
                 Thread.sleep(PAUSE.toMillis());
-                systemd.send(WAITING);
+                systemd.send(waiting(node));
             }
             systemd.send(READY);
         } catch (IOException e) {
@@ -50,6 +49,12 @@ final class SystemdNotifier {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static String waiting(Node node) {
+        String bootstrap = node.bootstrapWait();
+        return "STATUS=" + (bootstrap.isEmpty() ? "waiting for a majority of the members" : bootstrap)
+                + "\nEXTEND_TIMEOUT_USEC=60000000";
     }
 
     private static boolean serves(Node node) throws InterruptedException {

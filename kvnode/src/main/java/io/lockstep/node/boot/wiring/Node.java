@@ -215,6 +215,11 @@ public final class Node implements AutoCloseable {
         return !running.clients().caughtUp.isDone();
     }
 
+    /** Says which members a new cluster still waits for, and what to do; empty if it waits for none. */
+    public String bootstrapWait() {
+        return running.replication().group.bootstrapWait();
+    }
+
     public long memberId() {
         return running.storage().identity.memberId();
     }
