@@ -32,6 +32,13 @@ public record ListenAddresses(NodeConfig config) {
             return address;
         }
 
+        boolean hasOtherSchemeIn(List<Listener> listeners) {
+            return url.port() != 0
+                    && listeners.stream()
+                            .anyMatch(other -> other.url.tls() != url.tls()
+                                    && other.address().equals(address()));
+        }
+
         /** Whether other machines can reach this address. */
         boolean isRemote() {
             return !url.isUnixSocket() && !resolved().getAddress().isLoopbackAddress();
@@ -65,8 +72,18 @@ public record ListenAddresses(NodeConfig config) {
         return Stream.of(clients(), http(), metrics()).flatMap(List::stream).toList();
     }
 
+    /** Returns one listener for each socket that the node binds. */
     List<Listener> all() {
-        return Stream.concat(ofClientPort().stream(), peers().stream()).toList();
+        return Stream.of(sockets(clients()), sockets(http()), sockets(metrics()), peers())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** As in etcd, a setting may name one address with both schemes. The listener with TLS then stands for both. */
+    private static List<Listener> sockets(List<Listener> listeners) {
+        return listeners.stream()
+                .filter(each -> each.url().tls() || !each.hasOtherSchemeIn(listeners))
+                .toList();
     }
 
     public List<ClientPortConfig.Address> clientPort() {
@@ -81,9 +98,9 @@ public record ListenAddresses(NodeConfig config) {
 
     private static List<ClientPortConfig.Address> serving(
             List<Listener> listeners, boolean grpc, ExposedHttpPaths paths) {
-        return listeners.stream()
-                .map(each ->
-                        new ClientPortConfig.Address(each.address(), each.url().tls(), grpc, paths))
+        return sockets(listeners).stream()
+                .map(each -> new ClientPortConfig.Address(
+                        each.address(), each.url().tls(), each.hasOtherSchemeIn(listeners), grpc, paths))
                 .toList();
     }
 

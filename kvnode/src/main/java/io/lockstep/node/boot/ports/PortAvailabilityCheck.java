@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
+import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -61,11 +62,20 @@ public final class PortAvailabilityCheck {
 
     private static void requireOwnAddress(Listener listener, List<Listener> earlier) throws IOException {
         for (Listener other : earlier) {
-            if (listener.url().port() != 0 && other.address().equals(listener.address())) {
+            if (listener.url().port() != 0 && overlap(other.address(), listener.address())) {
                 throw new IOException("--" + other.setting() + " already uses this address, as " + other.url()
                         + "; give each URL an address of its own");
             }
         }
+    }
+
+    private static boolean overlap(SocketAddress first, SocketAddress second) {
+        return first.equals(second)
+                || (first instanceof InetSocketAddress one
+                        && second instanceof InetSocketAddress other
+                        && one.getPort() == other.getPort()
+                        && (one.getAddress().isAnyLocalAddress()
+                                || other.getAddress().isAnyLocalAddress()));
     }
 
     private static Closeable bind(InetSocketAddress address) throws IOException {

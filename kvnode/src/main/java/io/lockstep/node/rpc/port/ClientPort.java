@@ -168,6 +168,7 @@ public final class ClientPort implements AutoCloseable {
             return new TlsConnectionInitializer(
                     (probesOnly ? forProbes : usual).server(),
                     sniffer(address, grpc, probesOnly),
+                    address.alsoPlain(),
                     handshakes,
                     admission.connectingClients());
         });

@@ -27,10 +27,11 @@ public record ClientPortConfig(
      * One listen URL.
      *
      * @param socket a TCP address or a {@link java.net.UnixDomainSocketAddress}
+     * @param alsoPlain whether an address with TLS also serves clients without it
      * @param grpc whether this address serves gRPC
      * @param paths the HTTP paths that this address serves
      */
-    public record Address(SocketAddress socket, boolean tls, boolean grpc, ExposedHttpPaths paths) {
+    public record Address(SocketAddress socket, boolean tls, boolean alsoPlain, boolean grpc, ExposedHttpPaths paths) {
         public Address {
             if (socket instanceof InetSocketAddress tcp && tcp.isUnresolved()) {
                 throw new IllegalArgumentException("listen address " + tcp.getHostString() + " can't be resolved");
@@ -39,7 +40,7 @@ public record ClientPortConfig(
 
         /** Creates an address that serves gRPC and all HTTP paths. */
         public Address(SocketAddress socket, boolean tls) {
-            this(socket, tls, true, ExposedHttpPaths.ALL);
+            this(socket, tls, false, true, ExposedHttpPaths.ALL);
         }
     }
 

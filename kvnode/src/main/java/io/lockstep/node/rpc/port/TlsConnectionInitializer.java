@@ -23,18 +23,28 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
     /** A client that sends more than one TLS record before the first answer is not read until its turn. */
     private static final int MAX_HELD_BYTES = 16 << 10;
 
+    /** The first byte of a TLS handshake. No HTTP request begins with it. */
+    private static final int HANDSHAKE_RECORD = 22;
+
     private final SslContext context;
     private final ProtocolSniffer sniffer;
+    private final boolean alsoPlain;
     private final TlsHandshakeQueue handshakes;
     private final ConnectingClients connecting;
     private @Nullable Future<?> silence;
     private @Nullable Runnable queued;
     private String host = "";
 
+    /** @param alsoPlain whether a client that does not begin a handshake is served without TLS */
     TlsConnectionInitializer(
-            SslContext context, ProtocolSniffer sniffer, TlsHandshakeQueue handshakes, ConnectingClients connecting) {
+            SslContext context,
+            ProtocolSniffer sniffer,
+            boolean alsoPlain,
+            TlsHandshakeQueue handshakes,
+            ConnectingClients connecting) {
         this.context = context;
         this.sniffer = sniffer;
+        this.alsoPlain = alsoPlain;
         this.handshakes = handshakes;
         this.connecting = connecting;
     }
@@ -53,6 +63,10 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        if (alsoPlain && in.getByte(in.readerIndex()) != HANDSHAKE_RECORD) {
+            ctx.pipeline().replace(this, null, sniffer);
+            return;
+        }
         ctx.channel().config().setAutoRead(in.readableBytes() < MAX_HELD_BYTES);
         if (queued == null) {
             stopTimeout();

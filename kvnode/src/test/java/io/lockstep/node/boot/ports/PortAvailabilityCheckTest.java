@@ -70,4 +70,13 @@ class PortAvailabilityCheckTest {
         assertThatThrownBy(() -> PortAvailabilityCheck.require(config(free, free)))
                 .hasMessageContaining("the other members");
     }
+
+    @Test
+    void port_onOneAddressAndOnAll_namesTheOtherSetting() {
+        int port = TestPortAllocator.take();
+
+        assertThatThrownBy(() ->
+                        PortAvailabilityCheck.require(config("http://0.0.0.0:" + port, "http://127.0.0.1:" + port)))
+                .hasMessageContaining("--listen-client-urls already uses this address");
+    }
 }

@@ -69,7 +69,7 @@ class TlsConnectionInitializerTest {
                     protected void initChannel(Channel client) {
                         ProtocolSniffer sniffer = new ProtocolSniffer(
                                 grpc -> {}, http -> {}, TIMEOUT.toMillis(), TestAdmission.control());
-                        client.pipeline().addLast(new TlsConnectionInitializer(tls, sniffer, queue, connecting));
+                        client.pipeline().addLast(new TlsConnectionInitializer(tls, sniffer, false, queue, connecting));
                     }
                 })
                 .bind(InetAddress.getLoopbackAddress(), 0)
