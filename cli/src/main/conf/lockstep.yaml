@@ -151,7 +151,8 @@
 #feature-gates:
 
 # The kind of token that a client gets when it logs in: simple, or
-# jwt,sign-method=RS256,pub-key=PEM,priv-key=PEM,ttl=5m.
+# jwt,sign-method=RS256,pub-key=PEM,priv-key=PEM,ttl=5m. With none, passwords don't work, and only
+# certificates identify users.
 #auth-token: simple
 
 # How long a simple token stays valid after its last use. At least 1 second.
@@ -248,6 +249,10 @@
 # Leaves Lockstep's own fields out of JSON responses, unless the request used one of Lockstep's
 # options. Default: true if started as etcd, otherwise false.
 #strict-json:
+
+# The version of etcd that this node reports, for a program that demands another one. The calls of all
+# versions keep working.
+#reported-etcd-version: 3.7.5
 
 # The CAs that signed the certificates of other sites: the one that this site follows, and those
 # with which it shares a prefix. If not set, the CAs that Java trusts are used.

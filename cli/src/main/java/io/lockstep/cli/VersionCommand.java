@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
         description = "Prints the version of kv and of the etcd API that it speaks.",
         footer = {"", "Examples:", "  kv version"})
 final class VersionCommand implements Callable<Integer> {
-    private static final String API = "3.5";
+    private static final String API = "3.7";
 
     private final Console console;
 

@@ -39,6 +39,7 @@ final class CommandUsageTest {
         get a b --prefix               | --prefix
         get a --consistency x          | linearizable
         get a --sort-by x              | CREATE
+        get a --min-mod-rev 5 --max-mod-rev 4 | swap them
         get a --order x                | DESCEND
         get a -w xml                   | json
         get a -w json --print-value-only | -w simple
@@ -266,7 +267,7 @@ final class CommandUsageTest {
 
     @Test
     void version_saysItsOwnAndTheApis() {
-        assertThat(run("version").out()).matches("kv version: \\d+\\.\\d+\\.\\d+\\S*\nAPI version: 3\\.5\n");
+        assertThat(run("version").out()).matches("kv version: \\d+\\.\\d+\\.\\d+\\S*\nAPI version: 3\\.7\n");
     }
 
     @Test

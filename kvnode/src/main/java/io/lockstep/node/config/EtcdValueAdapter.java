@@ -22,6 +22,9 @@ final class EtcdValueAdapter {
         if (accepts(setting, text)) {
             return Optional.empty();
         }
+        if (setting.equals(Settings.AUTH_TOKEN)) {
+            return Optional.of(TokenSettings.NONE).filter(unused -> text.isEmpty());
+        }
         Optional<String> standard = Optional.ofNullable(setting.standardText());
         if (text.isBlank()) {
             return standard.filter(unused -> Settings.has(setting.name(), EtcdValueQuirk.OPTIONAL));

@@ -29,7 +29,8 @@ record PortFlags(SettingFlags flags) {
                         all(Settings.HOST_WHITELIST),
                         flags.value(Settings.ENABLE_GRPC_GATEWAY),
                         flags.given(Settings.STRICT_JSON).orElse(strictJsonByDefault)),
-                pings());
+                pings(),
+                flags.value(Settings.REPORTED_ETCD_VERSION));
     }
 
     /** As in etcd, a zero in either setting leaves both at their defaults. */

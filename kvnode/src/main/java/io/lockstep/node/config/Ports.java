@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param clientHttpUrls separate URLs for the HTTP endpoints and the JSON gateway; if there are any, the client URLs
  *     serve only gRPC
  * @param metricsUrls additional URLs that serve only metrics and health checks
+ * @param reportedEtcdVersion the version of etcd that the node reports to clients, such as 3.5.30
  */
 public record Ports(
         List<HostPort> morePeerUrls,
@@ -20,7 +21,8 @@ public record Ports(
         List<HostPort> metricsUrls,
         TlsOptions tls,
         Http http,
-        Pings pings) {
+        Pings pings,
+        String reportedEtcdVersion) {
     public static final Ports DEFAULT =
             new Ports(List.of(), List.of(), List.of(), TlsOptions.DEFAULT, new Http(List.of(), List.of(), true, false));
 
@@ -61,7 +63,19 @@ public record Ports(
         this(morePeerUrls, clientHttpUrls, metricsUrls, tls, http, Pings.DEFAULT);
     }
 
+    /** Creates ports that report the default version of etcd. */
+    public Ports(
+            List<HostPort> morePeerUrls,
+            List<HostPort> clientHttpUrls,
+            List<HostPort> metricsUrls,
+            TlsOptions tls,
+            Http http,
+            Pings pings) {
+        this(morePeerUrls, clientHttpUrls, metricsUrls, tls, http, pings, Settings.REPORTED_ETCD_VERSION.standard());
+    }
+
     public Ports {
+        reportedEtcdVersion = Settings.REPORTED_ETCD_VERSION.parse(reportedEtcdVersion);
         morePeerUrls = List.copyOf(morePeerUrls);
         clientHttpUrls = List.copyOf(clientHttpUrls);
         metricsUrls = List.copyOf(metricsUrls);

@@ -89,10 +89,23 @@ public final class SettingSources implements IDefaultValueProvider {
                 .ifPresent(path -> sources.takeFile(Settings.CONFIG_FILE.parse(path)));
         sources.takeEtcds(variables);
         sources.warnOfValuesNextToFile();
+        sources.warnOfUncheckedPeerAddresses();
         sources.applyTreatments();
         sources.adaptValues();
         sources.handOver(flags);
         return sources;
+    }
+
+    /** Returns the version of etcd that a node would report, or the default if a setting is wrong. */
+    public static String reportedEtcdVersion(List<String> arguments, Map<String, String> environment) {
+        Setting<String> setting = Settings.REPORTED_ETCD_VERSION;
+        try {
+            RawSetting value =
+                    of(arguments, environment, Settings.names()).given.get(setting.name());
+            return value == null ? setting.standard() : setting.parse(value.value());
+        } catch (ConfigException wrong) {
+            return setting.standard();
+        }
     }
 
     /** Whether the launcher {@code bin/etcd} has started this process. */
@@ -115,6 +128,26 @@ public final class SettingSources implements IDefaultValueProvider {
         }
     }
 
+    /** etcd admits a peer only from an address that its certificate names. */
+    private void warnOfUncheckedPeerAddresses() {
+        RawSetting skip = given.get("peer-skip-client-san-verification");
+        if (inPlaceOfEtcd
+                && isGiven(Settings.PEER_TRUSTED_CA_FILE)
+                && !isGiven(Settings.PEER_CERT_ALLOWED_CN)
+                && !isGiven(Settings.PEER_CERT_ALLOWED_HOSTNAME)
+                && (skip == null || !ValueKind.isTrue(skip.value()))) {
+            warnings.add("unlike etcd, this member does not compare a peer's address with its certificate, so any"
+                    + " server with a certificate from --peer-trusted-ca-file is treated as a member; if that CA also"
+                    + " signs for other servers, name the members with --peer-cert-allowed-hostname or"
+                    + " --peer-cert-allowed-cn");
+        }
+    }
+
+    private boolean isGiven(Setting<?> setting) {
+        RawSetting value = given.get(setting.name());
+        return value != null && !value.value().isBlank();
+    }
+
     /** Adapts values so that a configuration that starts etcd also starts a node. */
     private void adaptValues() {
         RawSetting mode = given.get(Settings.AUTO_COMPACTION_MODE.name());
@@ -126,11 +159,16 @@ public final class SettingSources implements IDefaultValueProvider {
                     .flatMap(setting -> setting.equals(Settings.AUTO_COMPACTION_RETENTION) && countsRevisions
                             ? EtcdValueAdapter.revisions(value.value())
                             : EtcdValueAdapter.nearest(setting, value.value()));
-            nearest.ifPresent(used -> warnings.add(value.place() + ": " + name + " is " + used + ", because Lockstep"
-                    + " does not accept \"" + value.value() + "\""));
+            nearest.ifPresent(used -> warnings.add(value.place() + ": " + describeAdaptation(name, value, used)));
             return nearest.map(used -> new RawSetting(used, value.written(), value.place()))
                     .orElse(value);
         });
+    }
+
+    private static String describeAdaptation(String name, RawSetting value, String used) {
+        return name.equals(Settings.AUTH_TOKEN.name())
+                ? "an empty " + name + " turns passwords off, as in etcd; remove it to allow them, or write " + used
+                : name + " is " + used + ", because Lockstep does not accept \"" + value.value() + "\"";
     }
 
     private boolean isSetting(String name) {
@@ -242,7 +280,11 @@ public final class SettingSources implements IDefaultValueProvider {
         String place = (line.number() == 0 ? "" : "line " + line.number() + " of ") + path;
         String setting = Settings.ETCD.flag(line.name().toLowerCase(Locale.ROOT)); // etcd ignores the case too
         String value = YamlValueConverter.asFlag(setting, line.value());
-        if (value.isEmpty()) {
+        boolean turnsTokensOff = inPlaceOfEtcd
+                && setting.equals(Settings.AUTH_TOKEN.name())
+                && line.isQuoted()
+                && line.value().isEmpty();
+        if (value.isEmpty() && !turnsTokensOff) {
             return; // etcd's sample file lists every setting, many without a value.
         }
         if (isSetting(setting) && !setting.equals(FILE)) {

@@ -5,6 +5,7 @@ import static io.lockstep.node.config.EtcdValueQuirk.LITERAL;
 import static io.lockstep.node.config.EtcdValueQuirk.NANOS;
 import static io.lockstep.node.config.EtcdValueQuirk.OPTIONAL;
 
+import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.config.etcd.EtcdSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -321,11 +322,11 @@ public final class Settings {
 
     public static final Setting<TokenSettings> AUTH_TOKEN = add(
             "auth-token",
-            ValueKind.of("simple|jwt,...", (setting, text) -> TokenSettings.parse(text)),
+            ValueKind.of("simple|none|jwt,...", (setting, text) -> TokenSettings.parse(text)),
             "simple",
             "The kind of token that a client gets when it logs in: simple, or"
-                    + " jwt,sign-method=RS256,pub-key=PEM,priv-key=PEM,ttl=5m.",
-            OPTIONAL);
+                    + " jwt,sign-method=RS256,pub-key=PEM,priv-key=PEM,ttl=5m. With none, passwords don't work, and"
+                    + " only certificates identify users.");
 
     public static final Setting<Long> AUTH_TOKEN_TTL = add(
             "auth-token-ttl",
@@ -463,6 +464,20 @@ public final class Settings {
             ValueKind.yesOrNo(),
             "true if started as etcd, otherwise false",
             "Leaves Lockstep's own fields out of JSON responses, unless the request used one of Lockstep's options.");
+
+    static final Setting<String> REPORTED_ETCD_VERSION = add(
+            "reported-etcd-version",
+            ValueKind.of(
+                    "VERSION",
+                    (setting, text) -> EtcdApiVersion.parse(text)
+                            .orElseThrow(() -> ConfigException.of(
+                                    setting,
+                                    text,
+                                    "is not a version of etcd from 3.4.0 on, with three numbers, such as 3.5.30"))
+                            .text()),
+            EtcdApiVersion.DEFAULT.text(),
+            "The version of etcd that this node reports, for a program that demands another one. The calls of all"
+                    + " versions keep working.");
 
     public static final Setting<Path> SITE_CACERT = addFile(
             "site-cacert",

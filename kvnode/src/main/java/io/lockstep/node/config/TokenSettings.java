@@ -6,33 +6,50 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The kind of token that a client gets when it logs in: simple or JWT.
+ * The kind of token that a client gets when it logs in: simple, JWT, or none.
  *
  * @param signMethod the algorithm that signs a JWT, such as RS256; empty for simple tokens
  * @param ttl how long a JWT is valid
+ * @param enabled false if there are no tokens, so that nobody can log in with a password
  */
 public record TokenSettings(
-        Optional<String> signMethod, Optional<Path> publicKey, Optional<Path> privateKey, Duration ttl) {
+        Optional<String> signMethod,
+        Optional<Path> publicKey,
+        Optional<Path> privateKey,
+        Duration ttl,
+        boolean enabled) {
     /** The default lifetime of a JWT, as in etcd. */
     private static final Duration DEFAULT_TTL = Duration.ofMinutes(5);
 
     public static final TokenSettings SIMPLE =
             new TokenSettings(Optional.empty(), Optional.empty(), Optional.empty(), DEFAULT_TTL);
 
+    /** The value that turns tokens off. etcd's is the empty text, which an unset variable in a template gives too. */
+    static final String NONE = "none";
+
     private static final String SETTING = "auth-token";
 
+    /** Creates settings with tokens. */
+    public TokenSettings(
+            Optional<String> signMethod, Optional<Path> publicKey, Optional<Path> privateKey, Duration ttl) {
+        this(signMethod, publicKey, privateKey, ttl, true);
+    }
+
     /**
-     * Parses etcd's format: {@code simple}, or {@code jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m}.
+     * Parses {@code none}, or etcd's format: {@code simple}, or {@code jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m}.
      *
-     * @throws ConfigException if the text has neither form
+     * @throws ConfigException if the text has none of these forms
      */
     public static TokenSettings parse(String text) {
         String[] parts = text.strip().split(",", -1);
         if (parts[0].equals("simple") && parts.length == 1) {
             return SIMPLE;
         }
+        if (text.strip().equals(NONE)) {
+            return new TokenSettings(Optional.empty(), Optional.empty(), Optional.empty(), DEFAULT_TTL, false);
+        }
         if (!parts[0].equals("jwt")) {
-            throw ConfigException.of(SETTING, text, "is neither \"simple\" nor \"jwt,sign-method=...\"");
+            throw ConfigException.of(SETTING, text, "is neither \"simple\", \"none\" nor \"jwt,sign-method=...\"");
         }
         TokenSettings settings = SIMPLE;
         for (int i = 1; i < parts.length; i++) {

@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc;
 
 import io.lockstep.api.AlarmMember;
+import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
@@ -42,6 +43,16 @@ public interface NodeStatus {
 
     /** The feature level that the cluster uses, and the levels that its members support. */
     ClusterFeatureLevel level();
+
+    /** The version of etcd that this member reports. */
+    default EtcdApiVersion etcdVersion() {
+        return EtcdApiVersion.DEFAULT;
+    }
+
+    /** The version of etcd that this member reports for its cluster. */
+    default EtcdApiVersion clusterVersion() {
+        return etcdVersion().series();
+    }
 
     /** How often this node has seen the leader change since it started. */
     long leaderChanges();

@@ -147,7 +147,7 @@ class LikeEtcdTest {
     @Test
     void fieldsOfNewerVersions_areFilled() throws Exception {
         StatusResponse status = maintenance(0).status(StatusRequest.getDefaultInstance());
-        assertThat(status.getStorageVersion()).isEqualTo("3.5.0");
+        assertThat(status.getStorageVersion()).isEqualTo("3.7.0");
         assertThat(status.getDbSizeQuota()).isPositive().isEqualTo((long) sum("etcd_server_quota_backend_bytes ", 0));
         assertThat(status.hasDowngradeInfo()).isTrue();
         assertThat(status.getDowngradeInfo().getEnabled()).isFalse();
@@ -162,6 +162,6 @@ class LikeEtcdTest {
         assertThat(maintenance(0).snapshot(SnapshotRequest.getDefaultInstance()))
                 .toIterable()
                 .isNotEmpty()
-                .allMatch(piece -> piece.getVersion().equals("3.5.0"));
+                .allMatch(piece -> piece.getVersion().equals("3.7.0"));
     }
 }

@@ -17,7 +17,12 @@ public final class PortSecurityWarnings {
     private PortSecurityWarnings() {}
 
     public static List<String> of(NodeConfig config) throws IOException {
-        return Stream.of(openPeerPort(config), sharedAuthority(config), openClientPort(config), unusedAutoTls(config))
+        return Stream.of(
+                        openPeerPort(config),
+                        sharedAuthority(config),
+                        openClientPort(config),
+                        unusedAutoTls(config),
+                        noWayToLogIn(config))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -30,6 +35,13 @@ public final class PortSecurityWarnings {
                 .findFirst()
                 .map(open -> "clients at " + open.url() + " need neither TLS nor a certificate, and other machines can"
                         + " reach it; make it https:// or 127.0.0.1 in --" + open.setting());
+    }
+
+    private static Optional<String> noWayToLogIn(NodeConfig config) {
+        return config.auth().tokens().enabled() || config.auth().clientCertAuth()
+                ? Optional.empty()
+                : Optional.of("once auth is enabled, nobody can log in at this member, because --auth-token turns"
+                        + " passwords off and --client-cert-auth is not set; set it, or use --auth-token simple");
     }
 
     private static Optional<String> unusedAutoTls(NodeConfig config) {

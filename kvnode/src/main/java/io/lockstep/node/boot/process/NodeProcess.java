@@ -3,7 +3,6 @@ package io.lockstep.node.boot.process;
 import io.lockstep.node.base.LogTextEscaper;
 import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.clock.MaintenanceClock;
-import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.base.version.Version;
 import io.lockstep.node.boot.logging.LogConfigurator;
 import io.lockstep.node.boot.wiring.HostEnvironment;
@@ -104,7 +103,7 @@ public class NodeProcess implements Callable<Integer> {
 
     /** Reads the variables and the settings file, and returns the arguments that {@code line} is to parse. */
     String[] prepare(CommandLine line, List<String> arguments) {
-        line.getCommandSpec().version(version());
+        line.getCommandSpec().versionProvider(() -> version(arguments));
         if (!arguments.isEmpty() && PROXIES.contains(arguments.get(0))) {
             throw new ConfigException("etcd's " + arguments.get(0) + " is not supported: give the clients the members'"
                     + " addresses, or put a TCP load balancer in front of them");
@@ -119,8 +118,8 @@ public class NodeProcess implements Callable<Integer> {
     /**
      * Installers parse the first line of {@code etcd --version}, so etcd's version comes first when we replace etcd.
      */
-    private String[] version() {
-        String etcd = "etcd Version: " + EtcdApiVersion.SERVER_VERSION;
+    private String[] version(List<String> arguments) {
+        String etcd = "etcd Version: " + SettingSources.reportedEtcdVersion(arguments, environment);
         String own = "Lockstep Version: " + Version.TEXT;
         return inPlaceOfEtcd ? new String[] {etcd, own} : new String[] {own, etcd};
     }
@@ -204,7 +203,7 @@ public class NodeProcess implements Callable<Integer> {
         if (!sources.usedVariables().isEmpty()) {
             logger().info("settings from the environment: {}", String.join(", ", sources.usedVariables()));
         }
-        warnings().forEach(logger()::warn);
+        warnings().forEach(LoggerFactory.getLogger(LogConfigurator.SETTINGS_LOGGER)::warn);
     }
 
     private static void logMemoryPlan(NodeConfig config) {

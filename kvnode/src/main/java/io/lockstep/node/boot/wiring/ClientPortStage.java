@@ -28,6 +28,9 @@ final class ClientPortStage {
     /** Completes when the port may take calls. */
     final CompletableFuture<Void> caughtUp;
 
+    /** Completes when this member has applied its own entry of the member list, which needs a majority. */
+    final CompletableFuture<Void> published;
+
     ClientPortStage(
             StartupContext context,
             StorageStage storage,
@@ -48,12 +51,13 @@ final class ClientPortStage {
                 replication.clientLoops,
                 services(context, storage, replication, background, spooler)));
         parts.opened(replication.shareWaiters); // closes before the port, which would wait for the waiting calls
-        parts.opened(MemberAttributesPublisher.start(
+        MemberAttributesPublisher publisher = parts.opened(MemberAttributesPublisher.start(
                 config,
                 storage.identity.memberId(),
                 new ListenAddresses(config).advertised(port.addresses()),
                 replication.proposer,
                 background.scheduler.thread()));
+        published = publisher.published();
     }
 
     private NodeServices services(
@@ -74,7 +78,7 @@ final class ClientPortStage {
                 replication.decorators.<StalenessProvider>wrap(
                         replication.boundRefresher, FaultInjectionDecorator::staleness),
                 storage.watches,
-                new NodeStatusAdapter(storage, replication, caughtUp),
+                new NodeStatusAdapter(storage, replication, caughtUp, ComponentConfigs.etcdVersion(context.config())),
                 background.maintenanceTasks.space,
                 background.maintenance,
                 background.members,

@@ -3,6 +3,7 @@ package io.lockstep.node.boot.wiring;
 import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.base.version.Version;
 import io.lockstep.node.boot.ports.ListenAddresses;
 import io.lockstep.node.boot.ports.NodeTls;
@@ -24,6 +25,7 @@ import io.lockstep.node.rpc.auth.AuthTokenProvider;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.rpc.auth.JwtKeys;
 import io.lockstep.node.rpc.auth.JwtTokens;
+import io.lockstep.node.rpc.auth.NoTokens;
 import io.lockstep.node.rpc.auth.PasswordHasher;
 import io.lockstep.node.rpc.auth.SimpleTokens;
 import io.lockstep.node.rpc.http.HttpAccessConfig;
@@ -125,6 +127,9 @@ final class ComponentConfigs {
     private static AuthTokenProvider tokens(
             AuthSettings auth, JwtTokens.Issuers issuers, MaintenanceClock clock, Supplier<MemberHeaps> heaps) {
         TokenSettings tokens = auth.tokens();
+        if (!tokens.enabled()) {
+            return new NoTokens();
+        }
         if (tokens.signMethod().isEmpty()) {
             return new SimpleTokens(auth.tokenIdle(), clock::nanoTime, heaps);
         }
@@ -137,6 +142,10 @@ final class ComponentConfigs {
         } catch (IllegalArgumentException e) {
             throw new ConfigException("--auth-token: " + e.getMessage());
         }
+    }
+
+    static EtcdApiVersion etcdVersion(NodeConfig config) {
+        return EtcdApiVersion.parse(config.ports().reportedEtcdVersion()).orElseThrow();
     }
 
     static WatchLimits watches(NodeConfig config) {

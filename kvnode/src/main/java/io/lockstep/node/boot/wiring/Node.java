@@ -113,7 +113,14 @@ public final class Node implements AutoCloseable {
         if (!clients.caughtUp.isDone()) {
             LOG.info("member {} is catching up, and answers only probes until then", config.name());
         }
-        clients.caughtUp.thenRun(() -> logServing(storage, clients));
+        clients.caughtUp.thenRun(() -> logServing(storage, clients)).runAfterBoth(clients.published, this::logReady);
+    }
+
+    /** Test harnesses wait for these words of etcd's log, and then write at once. */
+    private void logReady() {
+        if (!failed) {
+            LOG.info("ready to serve client requests");
+        }
     }
 
     private void logServing(StorageStage storage, ClientPortStage clients) {

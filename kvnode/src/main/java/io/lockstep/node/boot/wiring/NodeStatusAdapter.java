@@ -2,12 +2,15 @@ package io.lockstep.node.boot.wiring;
 
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmType;
+import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.raft.RaftGroup;
 import io.lockstep.node.raft.RaftStatus;
 import io.lockstep.node.raft.latency.SlowPart;
 import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -22,6 +25,7 @@ final class NodeStatusAdapter implements NodeStatus {
     private final RaftGroupAdapter groupAdapter;
     private final AlarmMember damaged;
     private final Future<?> caughtUp;
+    private final EtcdApiVersion etcdVersion;
 
     /** The highest term ever reported: clients drop a member whose term decreases. Any thread raises it. */
     private final AtomicLong highestTerm = new AtomicLong();
@@ -29,7 +33,9 @@ final class NodeStatusAdapter implements NodeStatus {
     /** Written and read by the threads that serve clients. */
     private volatile RaftStatus lastStatus;
 
-    NodeStatusAdapter(StorageStage storage, ReplicationStage replication, Future<?> caughtUp) {
+    NodeStatusAdapter(
+            StorageStage storage, ReplicationStage replication, Future<?> caughtUp, EtcdApiVersion etcdVersion) {
+        this.etcdVersion = etcdVersion;
         this.caughtUp = caughtUp;
         this.group = replication.group;
         this.state = storage.state;
@@ -113,6 +119,19 @@ final class NodeStatusAdapter implements NodeStatus {
     @Override
     public ClusterFeatureLevel level() {
         return state.level();
+    }
+
+    @Override
+    public EtcdApiVersion etcdVersion() {
+        return etcdVersion;
+    }
+
+    @Override
+    public EtcdApiVersion clusterVersion() {
+        try (ReadView view = state.acquireView()) {
+            return etcdVersion.ofCluster(
+                    view.members().stream().map(MemberRecord::getProductVersion).toList());
+        }
     }
 
     @Override

@@ -15,8 +15,15 @@ import java.util.TreeSet;
  * meaning.
  */
 public final class SettingsFile {
-    /** @param number the line number, starting at 1; 0 if unknown */
-    public record Line(String name, String value, int number) {}
+    /**
+     * @param number the line number, starting at 1; 0 if unknown
+     * @param isQuoted whether the value is YAML's text in quotes, so that an empty one differs from a missing one
+     */
+    public record Line(String name, String value, int number, boolean isQuoted) {
+        public Line(String name, String value, int number) {
+            this(name, value, number, false);
+        }
+    }
 
     /** Thrown if the file is invalid. The message names the line and what to do; the caller adds the file's name. */
     public static final class UnreadableException extends Exception {

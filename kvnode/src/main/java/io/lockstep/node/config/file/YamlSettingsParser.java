@@ -196,7 +196,7 @@ final class YamlSettingsParser {
             String below = line.name().substring(earlier.name().length());
             String copy = name.isEmpty() ? below.replaceFirst("^\\.", "") : name + below;
             requireShortName(copy, key);
-            copies.add(new SettingsFile.Line(copy, line.value(), line(key.getStartMark())));
+            copies.add(new SettingsFile.Line(copy, line.value(), line(key.getStartMark()), line.isQuoted()));
         }
         return copies;
     }
@@ -212,7 +212,7 @@ final class YamlSettingsParser {
         requireShortName(name, key);
         int start = lines.size();
         if (value instanceof ScalarEvent scalar) {
-            add(name, key, text(scalar));
+            lines.add(new SettingsFile.Line(name, text(scalar), line(key.getStartMark()), !scalar.isPlain()));
         } else if (value instanceof MappingStartEvent && isSection(name)) {
             mapping(name);
         } else if (value.getEventId() == Event.ID.SequenceStart) {

@@ -5,6 +5,7 @@ import static io.lockstep.node.rpc.AccessRule.ROOT;
 import static io.lockstep.node.rpc.AccessRule.SELF;
 import static io.lockstep.node.rpc.JsonPaths.json;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.lockstep.api.Ack;
@@ -23,6 +24,7 @@ import io.lockstep.api.AuthUserGetRequest;
 import io.lockstep.api.AuthUserGetResponse;
 import io.lockstep.api.AuthUserListResponse;
 import io.lockstep.api.ResponseHeader;
+import io.lockstep.api.auth.Permission;
 import io.lockstep.api.auth.Role;
 import io.lockstep.api.auth.User;
 import io.lockstep.api.auth.UserAddOptions;
@@ -50,6 +52,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the calls for users, roles and permissions. Passwords are hashed here, so only hashes reach the log. */
 public final class AuthService {
+    private static final Permission ALL_KEYS = Permission.newBuilder()
+            .setPermType(Permission.Type.READWRITE)
+            .setRangeEnd(ByteString.copyFrom(new byte[1]))
+            .build();
+
     private final ReadExecutor reads;
     private final AckLevelWriter writes;
     private final AuthSizeLimit sizeLimit;
@@ -225,9 +232,11 @@ public final class AuthService {
 
     private static AuthRoleGetResponse role(AuthRoleGetRequest request, Permissions now, ResponseHeader header) {
         Role role = found(now.role(request.getRole()), KvError.ROLE_NOT_FOUND);
+        // etcd 3.7 lists this permission for root, and etcd 3.5 those that were granted. Programs for both find theirs.
+        boolean isPlainRoot = request.getRole().equals("root") && role.getKeyPermissionCount() == 0;
         return AuthRoleGetResponse.newBuilder()
                 .setHeader(header)
-                .addAllPerm(role.getKeyPermissionList())
+                .addAllPerm(isPlainRoot ? List.of(ALL_KEYS) : role.getKeyPermissionList())
                 .build();
     }
 

@@ -14,6 +14,7 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.auth.AuthTokenProvider;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.rpc.auth.JwtTokens;
+import io.lockstep.node.rpc.auth.NoTokens;
 import io.lockstep.node.rpc.auth.PasswordHasher;
 import io.lockstep.node.rpc.auth.SimpleTokens;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
@@ -118,6 +119,9 @@ final class AuthenticateHandler {
     private CompletableFuture<Void> checked(AuthenticateRequest request, Known known, RpcCall call) {
         if (!known.now().enabled()) {
             throw known.refusal(KvError.AUTH_NOT_ENABLED);
+        }
+        if (authentication.tokens() instanceof NoTokens) {
+            throw new KvException.Rejected(KvError.AUTH_FAILED); // As in etcd, even the right password gets this.
         }
         User user = known.now().user(request.getName());
         // Only the client's own deadline counts the time in the queue of passwords.

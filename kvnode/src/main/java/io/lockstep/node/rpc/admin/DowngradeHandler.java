@@ -9,40 +9,56 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Answers Downgrade requests as etcd 3.5 does, except that a downgrade can't be enabled: no Lockstep has an older API
- * level. Validating a target works, because tools do that before they offer a downgrade.
+ * Answers Downgrade requests as etcd does, except that a downgrade can't be enabled: Lockstep's formats don't depend
+ * on the version that it reports. Validating a target works, because tools do that before they offer a downgrade.
  */
 final class DowngradeHandler {
     private static final Pattern VERSION =
             Pattern.compile("(\\d{1,9})\\.(\\d{1,9})(?:\\.\\d{1,9}(?:-[^+]*)?(?:\\+.*)?)?");
-    /** The minor version before {@link EtcdApiVersion#CLUSTER_VERSION}. */
-    private static final String ALLOWED = "3.4";
 
     private DowngradeHandler() {}
 
-    static DowngradeResponse answer(DowngradeRequest request) {
+    static DowngradeResponse answer(DowngradeRequest request, EtcdApiVersion cluster) {
         return switch (request.getAction()) {
-            case VALIDATE -> validated(request.getVersion());
+            case VALIDATE -> validated(request.getVersion(), cluster);
             case ENABLE -> {
-                validated(request.getVersion());
+                validated(request.getVersion(), cluster);
                 throw new KvException.Rejected(KvError.DOWNGRADE_NOT_OFFERED);
             }
-            case CANCEL -> throw new KvException.Rejected(KvError.NO_INFLIGHT_DOWNGRADE);
+            case CANCEL -> cancelled(cluster);
             case UNRECOGNIZED -> throw new KvException.Rejected(KvError.UNKNOWN_METHOD);
         };
     }
 
-    private static DowngradeResponse validated(String target) {
+    /** From 3.6 on, etcd reports success even if no downgrade was enabled. */
+    private static DowngradeResponse cancelled(EtcdApiVersion cluster) {
+        if (cluster.minor() <= EtcdApiVersion.OF_OLD_RELEASES.minor()) {
+            throw new KvException.Rejected(KvError.NO_INFLIGHT_DOWNGRADE);
+        }
+        return DowngradeResponse.newBuilder().setVersion(cluster.shortText()).build();
+    }
+
+    private static DowngradeResponse validated(String target, EtcdApiVersion cluster) {
         Matcher version = VERSION.matcher(target);
         if (!version.matches()) {
             throw new KvException.Rejected(KvError.DOWNGRADE_VERSION_FORMAT);
         }
         String minor = Integer.parseInt(version.group(1)) + "." + Integer.parseInt(version.group(2));
-        if (!minor.equals(ALLOWED)) {
-            throw new KvException.Rejected(KvError.DOWNGRADE_TARGET_INVALID);
+        // Scripts that were written for Lockstep 0.7.0 or older name this target, and get the answer that they know.
+        if (minor.equals(before(EtcdApiVersion.OF_OLD_RELEASES))) {
+            return DowngradeResponse.newBuilder()
+                    .setVersion(EtcdApiVersion.OF_OLD_RELEASES.text())
+                    .build();
         }
-        return DowngradeResponse.newBuilder()
-                .setVersion(EtcdApiVersion.CLUSTER_VERSION)
-                .build();
+        if (minor.equals(before(cluster))) {
+            return DowngradeResponse.newBuilder()
+                    .setVersion(cluster.shortText())
+                    .build();
+        }
+        throw new KvException.Rejected(KvError.DOWNGRADE_TARGET_INVALID);
+    }
+
+    private static String before(EtcdApiVersion version) {
+        return new EtcdApiVersion(version.minor() - 1, 0).shortText();
     }
 }

@@ -44,6 +44,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Serves etcd's Maintenance service. Most of its calls concern only this member, and need no leader. */
 public final class MaintenanceService {
+    private static final int ETCDS_EMPTY_HASH = 1_084_519_789;
+
     private final NodeServices services;
     private final ReadExecutor reads;
     private final AckLevelWriter writes;
@@ -109,9 +111,10 @@ public final class MaintenanceService {
         NodeStatus node = services.status();
         long leader = node.leaderId();
         ClusterFeatureLevel level = node.level();
+        EtcdApiVersion version = node.etcdVersion();
         return StatusResponse.newBuilder(services.maintenance().archiveStatus())
                 .setHeader(header)
-                .setVersion(EtcdApiVersion.SERVER_VERSION)
+                .setVersion(version.text())
                 .setLockstepVersion(services.productVersion())
                 .setDbSize(node.dbSizeBytes())
                 .setDbSizeInUse(node.dbSizeInUseBytes())
@@ -121,7 +124,7 @@ public final class MaintenanceService {
                 .setRaftAppliedIndex(node.appliedIndex())
                 .addAllErrors(errors(node, leader))
                 .setIsLearner(node.isLearner())
-                .setStorageVersion(EtcdApiVersion.CLUSTER_VERSION)
+                .setStorageVersion(version.series().text())
                 .setDbSizeQuota(services.quota().quotaBytes())
                 .setSpaceWarning(services.quota().warning())
                 .setClockWarning(services.maintenance().clockWarning())
@@ -159,10 +162,15 @@ public final class MaintenanceService {
         ReadView.HashResult result = view.hashKv(request.getRevision());
         return HashKVResponse.newBuilder()
                 .setHeader(header)
-                .setHash(result.hash())
+                .setHash(nonZero(result.hash()))
                 .setCompactRevision(result.compactRevision())
                 .setHashRevision(result.hashRevision())
                 .build();
+    }
+
+    /** The hash of an empty store is 0, which JSON would omit. */
+    private static int nonZero(int hash) {
+        return hash == 0 ? ETCDS_EMPTY_HASH : hash;
     }
 
     /**
@@ -175,7 +183,7 @@ public final class MaintenanceService {
                 ReadExecutor.Cost.SCAN,
                 (view, header) -> HashResponse.newBuilder()
                         .setHeader(header)
-                        .setHash(view.hashKv(0).hash())
+                        .setHash(nonZero(view.hashKv(0).hash()))
                         .build());
     }
 
@@ -196,7 +204,9 @@ public final class MaintenanceService {
         return reads.ofCluster(
                 call,
                 ReadExecutor.Cost.POINT,
-                (view, header) -> DowngradeHandler.answer(request).toBuilder()
+                (view, header) -> DowngradeHandler.answer(
+                                request, services.status().clusterVersion())
+                        .toBuilder()
                         .setHeader(header)
                         .build());
     }

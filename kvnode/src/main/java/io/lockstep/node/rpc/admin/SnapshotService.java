@@ -41,11 +41,16 @@ public final class SnapshotService {
 
     private final Supplier<CompletableFuture<BackupChunkSource>> backups;
     private final Executor readPool;
+    private final String storageVersion;
     private final Budget running;
 
     /** @param backups opens a new backup for each stream */
     public SnapshotService(
-            Supplier<CompletableFuture<BackupChunkSource>> backups, Executor readPool, AdmissionControl admission) {
+            Supplier<CompletableFuture<BackupChunkSource>> backups,
+            Executor readPool,
+            AdmissionControl admission,
+            EtcdApiVersion version) {
+        this.storageVersion = version.series().text();
         this.running = admission.newBudget("backups", LIMITS);
         this.backups = backups;
         this.readPool = readPool;
@@ -84,14 +89,16 @@ public final class SnapshotService {
     }
 
     private CompletableFuture<Pieces> open(Budget.Permit permit) {
-        return backups.get().thenApply(backup -> new Pieces(backup, permit)).whenComplete((pieces, failure) -> {
-            if (failure != null) {
-                permit.release();
-            }
-        });
+        return backups.get()
+                .thenApply(backup -> new Pieces(backup, permit, storageVersion))
+                .whenComplete((pieces, failure) -> {
+                    if (failure != null) {
+                        permit.release();
+                    }
+                });
     }
 
-    private record Pieces(BackupChunkSource backup, Budget.Permit permit)
+    private record Pieces(BackupChunkSource backup, Budget.Permit permit, String storageVersion)
             implements BackpressuredStreamSender.Source<SnapshotResponse> {
         @Override
         public @Nullable SnapshotResponse next() throws IOException {
@@ -101,7 +108,7 @@ public final class SnapshotService {
                     : SnapshotResponse.newBuilder()
                             .setRemainingBytes(backup.remainingBytes())
                             .setBlob(piece)
-                            .setVersion(EtcdApiVersion.CLUSTER_VERSION)
+                            .setVersion(storageVersion)
                             .build();
         }
 

@@ -6,7 +6,7 @@ import io.lockstep.node.state.auth.Principal;
 import org.jspecify.annotations.Nullable;
 
 /** The tokens that clients present instead of their passwords. Any thread may call. */
-public sealed interface AuthTokenProvider permits SimpleTokens, JwtTokens {
+public sealed interface AuthTokenProvider permits SimpleTokens, JwtTokens, NoTokens {
     /** Returns the token's user; null if the token is invalid or has expired. */
     @Nullable
     Principal principal(String token, Permissions now);

@@ -1,7 +1,6 @@
 package io.lockstep.node.rpc.intake;
 
 import io.lockstep.api.AlarmType;
-import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.NodeStatus;
@@ -9,6 +8,7 @@ import io.lockstep.node.rpc.ResponseMemory;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Exports the {@link NodeStatus} as metrics, under etcd's names where the meaning is the same. */
 public final class NodeStatusMetrics {
@@ -86,22 +86,33 @@ public final class NodeStatusMetrics {
                 "etcd_server_version",
                 "The level of the etcd API.",
                 "server_version",
-                EtcdApiVersion.SERVER_VERSION);
-        label(registry, "etcd_cluster_version", "The level of the etcd API.", "cluster_version", "3.5");
-        label(registry, "lockstep_version", "The version of this software.", "version", services.productVersion());
-        label(registry, "etcd_server_id", "The id of this member.", "server_id", Long.toHexString(services.memberId()));
+                () -> status.etcdVersion().text());
+        label(
+                registry,
+                "etcd_cluster_version",
+                "The level of the etcd API.",
+                "cluster_version",
+                () -> status.clusterVersion().shortText());
+        label(registry, "lockstep_version", "The version of this software.", "version", services::productVersion);
+        label(
+                registry,
+                "etcd_server_id",
+                "The id of this member.",
+                "server_id",
+                () -> Long.toHexString(services.memberId()));
     }
 
     private static double flag(boolean set) {
         return set ? 1 : 0;
     }
 
-    private static void label(PrometheusRegistry registry, String name, String help, String label, String value) {
+    private static void label(
+            PrometheusRegistry registry, String name, String help, String label, Supplier<String> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
                 .labelNames(label)
-                .callback(point -> point.call(1, value))
+                .callback(point -> point.call(1, value.get()))
                 .register(registry);
     }
 }

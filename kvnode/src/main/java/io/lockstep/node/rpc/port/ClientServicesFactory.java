@@ -76,7 +76,12 @@ public final class ClientServicesFactory {
                         new LockService(queues).rpcs(),
                         new ElectionService(queues, node.watches(), headers, authorization).rpcs(),
                         new MaintenanceService(node, reads, writes).rpcs(),
-                        new SnapshotService(node.maintenance()::openBackup, readPool, node.admission()).rpcs(),
+                        new SnapshotService(
+                                        node.maintenance()::openBackup,
+                                        readPool,
+                                        node.admission(),
+                                        node.status().etcdVersion())
+                                .rpcs(),
                         new ClusterService(node, headers, reads, writes).rpcs(),
                         new AuthService(node, reads, writes).rpcs(),
                         new SitesService(node, reads, writes).rpcs(),

@@ -7,6 +7,7 @@ import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.PublishMember;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ public final class MemberAttributesPublisher implements AutoCloseable {
     private final PublishMember record;
     private final Proposer proposer;
     private final ScheduledExecutorService clock;
+    private final CompletableFuture<Void> published = new CompletableFuture<>();
 
     /** Written by the thread that closes the node, read by the clock. */
     private volatile boolean closed;
@@ -52,6 +54,11 @@ public final class MemberAttributesPublisher implements AutoCloseable {
         return publisher;
     }
 
+    /** Completes once this member has applied the command. Its callbacks must not block. */
+    public CompletableFuture<Void> published() {
+        return published;
+    }
+
     private void publish() {
         if (closed) {
             return;
@@ -62,7 +69,9 @@ public final class MemberAttributesPublisher implements AutoCloseable {
                 .whenComplete((result, failure) -> {
                     if (failure == null && result.rejection() != null) {
                         LOG.warn("the cluster rejected this member's client addresses: {}", result.rejection());
-                    } else if (failure != null && !closed) {
+                    } else if (failure == null) {
+                        published.complete(null);
+                    } else if (!closed) {
                         // Applying the command twice is harmless, so retry even after an unknown outcome.
                         clock.schedule(this::publish, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                     }

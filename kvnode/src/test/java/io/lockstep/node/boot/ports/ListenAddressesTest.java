@@ -375,5 +375,9 @@ class ListenAddressesTest {
                 .singleElement()
                 .asString()
                 .contains("clients at http://0.0.0.0:2 need neither TLS nor a certificate");
+        assertThat(PortSecurityWarnings.of(parse("--auth-token=none")))
+                .singleElement()
+                .asString()
+                .contains("nobody can log in");
     }
 }

@@ -2,12 +2,17 @@ package io.lockstep.node.boot.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonParser;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.fixtures.TestCa;
+import io.lockstep.node.KvNode;
 import io.lockstep.node.NamedNodes;
+import io.lockstep.node.NodeInternals;
+import io.lockstep.node.base.tls.LogLines;
 import io.lockstep.node.base.tls.TestClient;
 import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.base.version.Version;
@@ -51,6 +56,10 @@ class InPlaceOfEtcdTest {
              --client-cert-auth=true --cert-file=DIR/own.crt --key-file=DIR/own.key --trusted-ca-file=DIR/ca.crt
             --peer-client-cert-auth=true --peer-cert-file=DIR/own.crt --peer-key-file=DIR/own.key
             --peer-trusted-ca-file=DIR/ca.crt""";
+
+    private static final String LONE_MEMBER =
+            "--data-dir=DIR/etcd --listen-client-urls=http://127.0.0.1:2379 --listen-peer-urls=http://127.0.0.1:2380 ";
+    private static final String API = "http://127.0.0.1:2379/v3/";
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -123,6 +132,10 @@ class InPlaceOfEtcdTest {
 
     /** Repeats the request until it is answered with 200. */
     private String http(String url, String body, String... headers) {
+        return answer(200, url, body, headers).body();
+    }
+
+    private HttpResponse<String> answer(int status, String url, String body, String... headers) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(here(url))).timeout(Duration.ofSeconds(30));
         if (!body.isEmpty()) {
@@ -133,10 +146,10 @@ class InPlaceOfEtcdTest {
         }
         return NamedNodes.served(() -> {
             HttpResponse<String> answer = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            if (answer.statusCode() != 200) {
+            if (answer.statusCode() != status) {
                 throw new IOException(answer.body());
             }
-            return answer.body();
+            return answer;
         });
     }
 
@@ -148,7 +161,7 @@ class InPlaceOfEtcdTest {
                 --initial-advertise-peer-urls=https://127.0.0.1:2380 --initial-cluster=control=https://127.0.0.1:2380
                 --listen-peer-urls=https://127.0.0.1:2380 --listen-metrics-urls=http://127.0.0.1:2381
                 --watch-progress-notify-interval=5s""" + " " + TLS_FLAGS));
-        assertThat(warnings).isEmpty();
+        assertThat(warnings).singleElement().asString().contains("does not compare a peer's address");
         assertThat(http("http://127.0.0.1:2381/livez", "")).contains("ok");
         assertThat(http("http://127.0.0.1:2381/readyz", "")).contains("ok");
     }
@@ -162,7 +175,7 @@ class InPlaceOfEtcdTest {
                 --initial-advertise-peer-urls=https://127.0.0.1:2380 --initial-cluster=talos-1=https://127.0.0.1:2380
                 --initial-cluster-state=new --watch-progress-notify-interval=5s
                 --feature-gates=InitialCorruptCheck=true --feature-gates=CompactHashCheck=true""" + " " + TLS_FLAGS));
-        assertThat(warnings).isEmpty();
+        assertThat(warnings).singleElement().asString().contains("does not compare a peer's address");
     }
 
     @Test
@@ -309,7 +322,11 @@ class InPlaceOfEtcdTest {
     void version_isPrintedEvenIfASettingIsWrong() {
         assertThat(version(Map.of("ETCD_CONFIG_FILE", folder.resolve("none").toString()), "--version"))
                 .startsWith("Lockstep Version: " + Version.TEXT);
-        assertThat(version(AS_ETCD, "-version")).startsWith("etcd Version: " + EtcdApiVersion.SERVER_VERSION);
+        assertThat(version(AS_ETCD, "-version")).startsWith("etcd Version: " + EtcdApiVersion.DEFAULT.text());
+        assertThat(version(Map.of("ETCD_REPORTED_ETCD_VERSION", "3.5.30"), "--version"))
+                .contains("etcd Version: 3.5.30");
+        assertThat(version(Map.of("LOCKSTEP_REPORTED_ETCD_VERSION", "3.5"), "--version"))
+                .contains("etcd Version: " + EtcdApiVersion.DEFAULT.text());
     }
 
     private static String version(Map<String, String> environment, String flag) {
@@ -323,5 +340,105 @@ class InPlaceOfEtcdTest {
     @Test
     void proxiesOfEtcd_areRefusedWithWhatToDo() {
         assertThatThrownBy(() -> config("", "grpc-proxy start")).hasMessageContaining("load balancer");
+    }
+
+    @Test
+    void peersThatAreNamed_causeNoWarningAboutTheirAddresses() {
+        config("", "--listen-client-urls=https://127.0.0.1:2379 --peer-cert-allowed-cn=member " + TLS_FLAGS);
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void bothSchemesOnOnePort_serveClientsWithAndWithoutTls() throws IOException {
+        assertServesAPut(config("", LONE_MEMBER + """
+                --listen-client-urls=http://127.0.0.1:2379,https://127.0.0.1:2379
+                --cert-file=DIR/own.crt --key-file=DIR/own.key"""));
+        assertThat(http(API + "kv/range", "{\"key\":\"a2V5\"}")).contains("\"count\":\"1\"");
+    }
+
+    @Test
+    void emptyAuthToken_letsNobodyLogInWithAPassword() {
+        nodes.start(config("", LONE_MEMBER + "--bcrypt-cost=4 --auth-token="));
+        String root = "{\"name\":\"root\",\"password\":\"pw\"}";
+        http(API + "auth/user/add", root);
+        http(API + "auth/role/add", "{\"name\":\"root\"}");
+        http(API + "auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+        assertThat(http(API + "auth/role/get", "{\"role\":\"root\"}"))
+                .contains("\"perm\":[{\"permType\":\"READWRITE\",\"range_end\":\"AA==\"}]");
+        http(API + "auth/enable", "{}");
+
+        assertThat(answer(400, API + "auth/authenticate", root).body()).contains("authentication failed");
+    }
+
+    @Test
+    void authTokenInTheFile_turnsTokensOffOnlyIfItIsAnEmptyText() throws IOException {
+        Files.writeString(folder.resolve("text"), "auth-token: ''");
+        Files.writeString(folder.resolve("nothing"), "auth-token:");
+
+        assertThat(config("", "--config-file=DIR/text").auth().tokens().enabled())
+                .isFalse();
+        assertThat(config("", "--config-file=DIR/nothing").auth().tokens().enabled())
+                .isTrue();
+    }
+
+    @Test
+    void reportedVersion_isTheSameEverywhere() {
+        assertThatThrownBy(() -> config("", "--reported-etcd-version=3.5")).hasMessageContaining("such as 3.5.30");
+        nodes.start(config("", LONE_MEMBER + "--reported-etcd-version=v3.6.8"));
+
+        assertThat(http("http://127.0.0.1:2379/version", ""))
+                .isEqualTo("{\"etcdserver\":\"3.6.8\",\"etcdcluster\":\"3.6.0\"}");
+        assertThat(http(API + "maintenance/status", "{}"))
+                .contains("\"version\":\"3.6.8\"", "\"storageVersion\":\"3.6.0\"");
+        assertThat(http("http://127.0.0.1:2379/metrics", ""))
+                .contains("server_version=\"3.6.8\"", "cluster_version=\"3.6\"");
+    }
+
+    @Test
+    void gateway_saysInItsHeadersWhichOptionsItHasHonoured() {
+        nodes.start(config("", LONE_MEMBER));
+        assertThat(http(API + "maintenance/hashkv", "{}")).contains("\"hash\":1084519789");
+        String ticket = JsonParser.parseString(http(API + "writes/ticket", "{}"))
+                .getAsJsonObject()
+                .get("ticket")
+                .getAsString();
+        String[] options = {"lockstep-request-id", ticket + "/the-writer", "lockstep-ack", "all"};
+
+        for (String outcome : List.of("executed", "repeated")) {
+            assertThat(answer(200, API + "kv/put", "{\"key\":\"YQ==\"}", options)
+                            .headers()
+                            .map())
+                    .containsEntry("lockstep-numbered", List.of(outcome))
+                    .containsEntry("lockstep-ack-missing", List.of("none"));
+        }
+    }
+
+    @Test
+    void readyLine_isLoggedOnlyOnceAWriteWouldSucceed() throws Exception {
+        String ready = "ready to serve client requests";
+        String members = " --initial-cluster=a=http://127.0.0.1:2380,b=http://127.0.0.1:2382";
+        try (LogLines log = new LogLines("io.lockstep.node.KvNode")) {
+            KvNode first = nodes.start(config("", LONE_MEMBER + "--name=a" + members));
+            await().atMost(Duration.ofSeconds(30))
+                    .until(
+                            NodeInternals.of(first)::bootstrapWait,
+                            text -> text.contains(here("no answer from 127.0.0.1:2382")));
+            assertThat(log.all())
+                    .anyMatch(line -> line.contains("serves clients on"))
+                    .noneMatch(line -> line.contains(ready));
+
+            nodes.start(config(
+                    "",
+                    "--name=b --data-dir=DIR/b --listen-client-urls=http://127.0.0.1:2381 --listen-peer-urls=http://127.0.0.1:2382"
+                            + members));
+
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> log.all().stream()
+                                    .filter(line -> line.contains(ready))
+                                    .count()
+                            == 2);
+            assertThat(NodeInternals.of(first).members()).anyMatch(member -> member.getClientUrlsCount() == 1);
+            assertThat(NodeInternals.of(first).bootstrapWait()).isEmpty();
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
 import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.BackupChunkSource;
@@ -45,7 +46,8 @@ class SnapshotServiceTest {
                     return opening.get(opening.size() - 1);
                 },
                 Runnable::run,
-                admission);
+                admission,
+                EtcdApiVersion.DEFAULT);
         var ends = Stream.generate(() -> new OnePieceAtATime().read(service))
                 .limit(4)
                 .toList();
@@ -66,8 +68,8 @@ class SnapshotServiceTest {
         ExecutorService readPool = Executors.newSingleThreadExecutor();
         try {
             Pieces backup = new Pieces();
-            SnapshotService service =
-                    new SnapshotService(() -> CompletableFuture.completedFuture(backup), readPool, admission);
+            SnapshotService service = new SnapshotService(
+                    () -> CompletableFuture.completedFuture(backup), readPool, admission, EtcdApiVersion.DEFAULT);
             CompletableFuture<Status> end = new OnePieceAtATime().read(service);
             while (!end.isDone()) { // a busy machine is slow; only a lost signal stops it
                 int left = backup.left;

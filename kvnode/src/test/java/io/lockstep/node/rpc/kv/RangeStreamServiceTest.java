@@ -234,7 +234,7 @@ class RangeStreamServiceTest {
     void boundInMetadata_isAnsweredWithHowItWasServed() {
         Client client = new Client(ALL.toBuilder(), CHUNKS + 1, "lockstep-max-staleness", "1s");
 
-        assertThat(client.call.opened().servedHeaders())
+        assertThat(client.call.opened().responseMetadata())
                 .isEqualTo(Map.of("lockstep-served", "bounded", "lockstep-staleness-millis", "7"));
     }
 

@@ -1,8 +1,8 @@
 package io.lockstep.node.rpc.http.page;
 
 import com.google.gson.JsonObject;
-import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.node.rpc.RpcCall;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -22,7 +22,6 @@ public final class HttpRouter implements HttpEndpoint {
     public HttpRouter(NodeServices services, GatewayRoutes gateway, Executor pool) {
         this.gateway = gateway;
         HealthEndpoints health = new HealthEndpoints(services);
-        String version = version();
         logLevel = new LogLevelEndpoint(services);
         SiteRoleEndpoints role = new SiteRoleEndpoints(services);
         endpoints = new HashMap<>();
@@ -37,19 +36,19 @@ public final class HttpRouter implements HttpEndpoint {
         endpoints.put("/site/standby", role::standby);
         endpoints.put(
                 "/version",
-                (in, call) ->
-                        CompletableFuture.completedFuture(HttpEndpointResponse.json(HttpResponseStatus.OK, version)));
+                (in, call) -> CompletableFuture.completedFuture(
+                        HttpEndpointResponse.json(HttpResponseStatus.OK, version(services.status()))));
         endpoints.put("/metrics", new MetricsEndpoint(services.metrics(), pool));
     }
 
     /**
-     * Returns the body of {@code /version}. It has exactly etcd's two fields, because some clients pass all fields on
-     * as arguments.
+     * Returns the body of {@code /version}. It lacks the field "storage" of etcd 3.6, because some clients
+     * for 3.5 pass all fields on as arguments.
      */
-    private static String version() {
+    private static String version(NodeStatus status) {
         JsonObject version = new JsonObject();
-        version.addProperty("etcdserver", EtcdApiVersion.SERVER_VERSION);
-        version.addProperty("etcdcluster", EtcdApiVersion.CLUSTER_VERSION);
+        version.addProperty("etcdserver", status.etcdVersion().text());
+        version.addProperty("etcdcluster", status.clusterVersion().text());
         return version.toString();
     }
 

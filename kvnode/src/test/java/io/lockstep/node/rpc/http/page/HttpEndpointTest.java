@@ -124,7 +124,7 @@ class HttpEndpointTest {
 
     @Test
     void version_hasEtcdsTwoFieldsAndNoOther() throws Exception {
-        answers("/version", 200, "{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}");
+        answers("/version", 200, "{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\"}");
         assertThat(port.get("/version").headers().firstValue("content-type")).contains("application/json");
     }
 
@@ -243,7 +243,7 @@ class HttpEndpointTest {
                 .contains("\netcd_server_proposals_applied_total 11.0\n")
                 .contains("\netcd_mvcc_db_total_size_in_bytes 20480.0\n")
                 .contains("\netcd_mvcc_db_total_size_in_use_in_bytes 16384.0\n")
-                .contains("etcd_server_version{server_version=\"3.5.30\"} 1.0\n")
+                .contains("etcd_server_version{server_version=\"3.7.5\"} 1.0\n")
                 .contains("grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Put\","
                         + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 1.0\n")
                 .contains("grpc_server_handled_total{grpc_code=\"InvalidArgument\",grpc_method=\"Put\","
