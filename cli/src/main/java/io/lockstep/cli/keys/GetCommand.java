@@ -90,6 +90,12 @@ final class GetCommand extends ClientCommand {
     @Nullable
     SortOrder order;
 
+    @Mixin
+    RevisionFilterOptions filters = new RevisionFilterOptions();
+
+    @Option(names = "--stream", description = "Has no effect, since kv always streams long ranges. As in etcdctl.")
+    boolean stream;
+
     @Option(names = "--keys-only", description = "Print only the keys.")
     boolean keysOnly;
 
@@ -136,6 +142,7 @@ final class GetCommand extends ClientCommand {
     @Override
     public void check() {
         keys.check(key, end);
+        filters.check();
         if (raw) {
             checkRaw();
         }
@@ -162,6 +169,9 @@ final class GetCommand extends ClientCommand {
     }
 
     private void checkCount() {
+        if (filters.isAnyGiven()) {
+            noteNoEffect("--count-only counts all keys of the range, as in etcd: leave out the filters for revisions");
+        }
         if (keysOnly || valueOnly) {
             noteNoEffect("--count-only prints only the number: leave out --keys-only and --print-value-only");
         }
@@ -213,7 +223,8 @@ final class GetCommand extends ClientCommand {
         if (raw) {
             if (answer.getKvsCount() == 0) {
                 throw new CommandFailed("there is no key " + RawArgumentBytes.quoted(key)
-                        + (revision > 0 ? " at revision " + revision : ""));
+                        + (revision > 0 ? " at revision " + revision : "")
+                        + (filters.isAnyGiven() ? " that passes the filters for revisions" : ""));
             }
             out.addLines(answer.getKvs(0).getValue());
         } else if (countOnly && output.format == Format.simple) {
@@ -254,7 +265,7 @@ final class GetCommand extends ClientCommand {
     }
 
     RangeRequest request() {
-        RangeRequest request = options().toRequest(RawArgumentBytes.of(key));
+        RangeRequest request = filters.addTo(options().toRequest(RawArgumentBytes.of(key)));
         if (point == null || point.time() == null || consistency.equals(Consistency.linearizable())) {
             return request;
         }

@@ -94,7 +94,8 @@ public record AuthPrinter(Format format) {
     private static void permissions(OutputBuffer out, List<Permission> all, Permission.Type but) {
         for (Permission permission : all) {
             if (permission.getPermType() != but) {
-                boolean prefix = !permission.getRangeEnd().isEmpty()
+                boolean prefix = !permission.getKey().isEmpty()
+                        && !permission.getRangeEnd().isEmpty()
                         && permission
                                 .getRangeEnd()
                                 .equals(KeyRange.prefix(permission.getKey()).end());

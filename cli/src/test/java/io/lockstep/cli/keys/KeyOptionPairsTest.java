@@ -20,6 +20,11 @@ final class KeyOptionPairsTest {
                 --limit 2
                 --sort-by VALUE
                 --order DESCEND
+                --min-create-rev 3
+                --max-create-rev 8
+                --min-mod-rev 3
+                --max-mod-rev 8
+                --stream
                 --keys-only         | --raw: as it is
                 --count-only        | --raw: as it is
                 --print-value-only  | --write-out: only for -w simple
