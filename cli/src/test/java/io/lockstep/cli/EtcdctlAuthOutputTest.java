@@ -105,7 +105,7 @@ final class EtcdctlAuthOutputTest {
     }
 
     private RealEtcd started(String name) throws IOException {
-        return RealEtcd.start(Files.createDirectory(directory.resolve(name)));
+        return RealEtcd.startOld(Files.createDirectory(directory.resolve(name)));
     }
 
     private static String settled(String output) {

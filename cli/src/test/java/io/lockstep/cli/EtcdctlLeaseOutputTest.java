@@ -30,7 +30,7 @@ final class EtcdctlLeaseOutputTest {
 
     @BeforeAll
     static void start() throws IOException {
-        etcd = RealEtcd.start(directory);
+        etcd = RealEtcd.startOld(directory);
         kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", etcd.endpoint()), directory);
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> kv.run("get", "ready", "--command-timeout", "1s").exitCode() == 0);

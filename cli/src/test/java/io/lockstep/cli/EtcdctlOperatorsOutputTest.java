@@ -50,7 +50,7 @@ final class EtcdctlOperatorsOutputTest {
 
     @BeforeAll
     static void start() throws Exception {
-        etcd = RealEtcd.start(directory);
+        etcd = RealEtcd.startOld(directory);
         kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", etcd.endpoint()), directory);
         await().atMost(TIMEOUT)
                 .until(() -> kv.run("get", "ready", "--command-timeout", "1s").exitCode() == 0);

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A real etcd with its etcdctl, from {@code ETCD_BIN} or the PATH. */
+/** A real etcd with its etcdctl. */
 public final class RealEtcd implements AutoCloseable {
     private final Path programs;
     private final Process process;
@@ -25,7 +25,16 @@ public final class RealEtcd implements AutoCloseable {
     }
 
     public static RealEtcd start(Path directory) throws IOException {
-        Path etcd = EtcdBinary.findOrSkip();
+        return start(directory, EtcdBinary.Series.V3_7);
+    }
+
+    /** Starts etcd 3.5, whose etcdctl is the model for the output of {@code kv}. */
+    static RealEtcd startOld(Path directory) throws IOException {
+        return start(directory, EtcdBinary.Series.V3_5);
+    }
+
+    private static RealEtcd start(Path directory, EtcdBinary.Series series) throws IOException {
+        Path etcd = EtcdBinary.orSkip(series);
         int port = TestPortAllocator.take();
         String client = "http://127.0.0.1:" + port;
         String peer = "http://127.0.0.1:" + TestPortAllocator.take();

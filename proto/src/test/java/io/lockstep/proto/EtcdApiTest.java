@@ -1,7 +1,6 @@
 package io.lockstep.proto;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -23,38 +22,14 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that our API is etcd's plus a few fields, so that etcd's clients and servers can't tell the difference. */
 class EtcdApiTest {
-    /**
-     * All patch releases of 3.5 have the same API (3.5.16 and 3.5.30 were compared), so only the additions of 3.6 and
-     * 3.7 may differ. A server of another minor version is not used for the comparison.
-     */
-    private static final String API_LEVEL = "3.5.";
-
-    /** The additions of etcd 3.6 and 3.7, taken from their sources. */
-    private static final List<String> SINCE_3_5 = List.of(
-            "method etcdserverpb.KV.RangeStream = etcdserverpb.RangeRequest -> stream etcdserverpb.RangeStreamResponse",
-            "message etcdserverpb.RangeStreamResponse = ",
-            "field etcdserverpb.RangeStreamResponse.range_response = 1 etcdserverpb.RangeResponse",
-            "field etcdserverpb.StatusResponse.storageVersion = 11 string",
-            "field etcdserverpb.StatusResponse.dbSizeQuota = 12 int64",
-            "field etcdserverpb.StatusResponse.downgradeInfo = 13 etcdserverpb.DowngradeInfo",
-            "message etcdserverpb.DowngradeInfo = ",
-            "field etcdserverpb.DowngradeInfo.enabled = 1 bool",
-            "field etcdserverpb.DowngradeInfo.targetVersion = 2 string",
-            "field etcdserverpb.HashKVResponse.hash_revision = 4 int64",
-            "field etcdserverpb.SnapshotResponse.version = 4 string");
-
-    /** A method that jetcd defines but etcd 3.5 does not serve. etcd takes progress requests on the watch stream. */
+    /** A method that jetcd defines but etcd does not serve. etcd takes progress requests on the watch stream. */
     private static final List<String> JETCD_ALONE = List.of(
             "method etcdserverpb.Watch.Progress = etcdserverpb.WatchProgressRequest -> etcdserverpb.WatchResponse");
 
     @Test
     @Tag("full")
     void etcdPart_nextToTheDescriptorsOfARealEtcd_isTheSame() throws Exception {
-        Path etcd = EtcdBinary.findOrSkip();
-        String version = EtcdBinary.version(etcd);
-        assumeTrue(
-                version.startsWith(API_LEVEL),
-                () -> "skipped: " + etcd + " is etcd " + version + "; set ETCD_BIN to an etcd 3.5 binary");
+        Path etcd = EtcdBinary.orSkip(EtcdBinary.Series.V3_7);
 
         List<FileDescriptorProto> theirs = EtcdDescriptors.apiFiles(etcd);
 
@@ -63,11 +38,11 @@ class EtcdApiTest {
                 .containsExactlyInAnyOrder("etcdserverpb", "mvccpb", "authpb", "v3lockpb", "v3electionpb");
         SortedMap<String, String> ours = LockstepApi.etcdPart();
         assertThat(ApiShape.notIn(ours, ApiShape.of(theirs)))
-                .as("etcd has, we don't")
-                .isEmpty();
+                .as("etcd has, we don't, apart from a message that only its own log holds")
+                .allMatch(part -> part.contains("DowngradeVersionTestRequest"));
         assertThat(ApiShape.notIn(ApiShape.of(theirs), ours))
                 .as("we have, etcd doesn't")
-                .containsExactlyInAnyOrderElementsOf(SINCE_3_5);
+                .isEmpty();
     }
 
     /** jetcd lags behind etcd, so it may lack parts of our API. */

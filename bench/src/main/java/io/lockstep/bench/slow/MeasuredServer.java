@@ -9,10 +9,6 @@ import java.util.stream.Stream;
 record MeasuredServer(SystemUnderTest system, List<String> extraFlags) implements ServerKind {
     private static final Snapshots OF_LOCKSTEP = new Snapshots(
             List.of("--snapshot-count=10", "--log-margin=0"), 30, "lockstep_snapshot_install_duration_seconds_count");
-    private static final Snapshots OF_ETCD = new Snapshots(
-            List.of("--snapshot-count=10", "--experimental-snapshot-catchup-entries=1"),
-            30,
-            "etcd_network_snapshot_receive_success");
 
     MeasuredServer {
         if (!(system instanceof SystemUnderTest.Lockstep
@@ -67,7 +63,13 @@ record MeasuredServer(SystemUnderTest system, List<String> extraFlags) implement
 
     @Override
     public Snapshots snapshots() {
-        return isEtcd() ? OF_ETCD : OF_LOCKSTEP;
+        if (!(system instanceof SystemUnderTest.Etcd etcd)) {
+            return OF_LOCKSTEP;
+        }
+        String catchUp = etcd.version().startsWith("3.5.")
+                ? "--experimental-snapshot-catchup-entries=1"
+                : "--snapshot-catchup-entries=1";
+        return new Snapshots(List.of("--snapshot-count=10", catchUp), 30, "etcd_network_snapshot_receive_success");
     }
 
     @Override

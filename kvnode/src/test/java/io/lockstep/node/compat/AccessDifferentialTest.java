@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Every method of the API, called with auth on by nobody, by one whose token is wrong, by a user without a role, by one who
- * may read one key, by one who may write it, and by root: who is let in, and who hears what, is as on a real etcd 3.5.30.
+ * may read one key, by one who may write it, and by root: who is let in, and who hears what, is as on a real etcd.
  */
 @Tag("cluster")
 class AccessDifferentialTest {
@@ -216,7 +216,7 @@ class AccessDifferentialTest {
     @Test
     @Tag("full")
     void everyMethod_calledByAnybody_isAnsweredAsByEtcd() throws Exception {
-        Path etcd = Servers.safeEtcdOrSkip();
+        Path etcd = Servers.etcdOrSkip();
         AuthSettings defaults = AuthSettings.DEFAULT;
         try (Server oracle = EtcdServer.start(etcd);
                 EmbeddedCluster subject = EmbeddedCluster.builder(1)
@@ -225,9 +225,8 @@ class AccessDifferentialTest {
                 AuthCalls oracleCalls = new AuthCalls(oracle.endpoint());
                 AuthCalls subjectCalls =
                         new AuthCalls(URI.create(subject.endpoint(0)).getAuthority())) {
-            // etcd 3.5 lacks RangeStream, which must let in the same callers as Range.
             CompletableFuture<List<Outcome>> expected =
-                    CompletableFuture.supplyAsync(() -> outcomes(oracleCalls, CALLS.replace("RangeStream", "Range")));
+                    CompletableFuture.supplyAsync(() -> outcomes(oracleCalls, CALLS));
             List<Outcome> actual = outcomes(subjectCalls, CALLS);
             List<String> differences = new ArrayList<>();
             for (int i = 0; i < actual.size(); i++) {

@@ -1,11 +1,16 @@
 package io.lockstep.node.compat;
 
 import com.google.protobuf.Message;
+import io.lockstep.api.DowngradeRequest;
+import io.lockstep.api.HashKVRequest;
+import io.lockstep.api.HashKVResponse;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.fixtures.EtcdBinary.Series;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Differences that are known and meant, each with its reason. Counts how often each was met. */
 final class AllowedDifferences {
@@ -14,28 +19,66 @@ final class AllowedDifferences {
 
     private static final String DUPLICATE_KEY = "etcdserver: duplicate key given in txn request";
 
+    private static final Pattern UNKNOWN_SORT = Pattern.compile("sort_(order|target): \\d");
+
     private final List<Allowed> list;
+    private final boolean checksSortOptions;
     private final Map<String, Integer> met = new TreeMap<>();
 
-    private AllowedDifferences(List<Allowed> list) {
+    private AllowedDifferences(boolean checksSortOptions, List<Allowed> list) {
+        this.checksSortOptions = checksSortOptions;
         this.list = list;
     }
 
     static AllowedDifferences none() {
-        return new AllowedDifferences(List.of());
+        return new AllowedDifferences(false, List.of());
     }
 
-    /**
-     * What is known to differ between Lockstep and any etcd 3.5 from 3.5.16 on. Between 3.5.16 and 3.5.30 themselves 20,000
-     * random steps of 50 seeds found no difference: what they changed between them (auth, watches, leases, snapshots) is
-     * not among the steps. A difference that is found later and is right belongs here, with the reason and the versions.
-     */
-    static AllowedDifferences ofEtcd35() {
-        return new AllowedDifferences(List.of(
-                new Allowed("the order among keys that the sort holds for equal", EqualInOrder::test),
-                new Allowed(
-                        "what is left of a lease's time, by 2 s at most; the order of leases and of their keys",
-                        EqualButForTime::test)));
+    /** Returns the intended differences between Lockstep and etcd 3.5 or 3.7. */
+    static AllowedDifferences of(Series series) {
+        return new AllowedDifferences(
+                series == Series.V3_7,
+                List.of(
+                        new Allowed(
+                                "a put in a transaction lacks both its key and its lease: the key is named, as in etcd 3.5",
+                                exchange -> series == Series.V3_7
+                                        && exchange.request() instanceof TxnRequest
+                                        && isRefusal(exchange.expected(), "etcdserver: requested lease not found")
+                                        && isRefusal(exchange.actual(), "etcdserver: key not found")),
+                        new Allowed(
+                                "HashKV names the revision that it has hashed: Debian's etcd 3.5 names none, and 3.7 repeats a negative one",
+                                exchange -> exchange.request() instanceof HashKVRequest hash
+                                        && (series != Series.V3_7 || hash.getRevision() < 0)
+                                        && withoutHashRevision(exchange.expected())
+                                                .equals(withoutHashRevision(exchange.actual()))),
+                        new Allowed(
+                                "keys without values keep their leases, as in etcd 3.5",
+                                exchange -> series == Series.V3_7 && EqualButForLeases.test(exchange)),
+                        new Allowed(
+                                "3.4 stays a valid target of a downgrade, as in Lockstep 0.7.0",
+                                exchange -> exchange.request() instanceof DowngradeRequest downgrade
+                                        && downgrade.getVersion().startsWith("3.4")
+                                        && exchange.actual() instanceof Answer.Given),
+                        new Allowed("the order among keys that the sort holds for equal", EqualInOrder::test),
+                        new Allowed(
+                                "what is left of a lease's time, by 2 s at most; the order of leases and of their keys",
+                                EqualButForTime::test)));
+    }
+
+    private static boolean isRefusal(Answer answer, String text) {
+        return answer instanceof Answer.Refused refused && refused.text().equals(text);
+    }
+
+    private static Answer withoutHashRevision(Answer answer) {
+        return answer instanceof Answer.Given given && given.message() instanceof HashKVResponse hash
+                ? new Answer.Given(hash.toBuilder().clearHashRevision().build())
+                : answer;
+    }
+
+    /** etcd 3.7 refuses every unknown sort option. Lockstep and etcd 3.5 ignore some, and may then change their state. */
+    boolean isOnlyForOlderEtcd(Message request) {
+        return checksSortOptions
+                && UNKNOWN_SORT.matcher(new Answer.Given(request).toString()).find();
     }
 
     /**

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
-import io.lockstep.api.AuthStatusResponse;
+import io.lockstep.api.AuthStatusRequest;
 import io.lockstep.api.AuthenticateRequest;
 import io.lockstep.api.AuthenticateResponse;
 import io.lockstep.api.RangeResponse;
@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random calls of random users, with auth on and off, get the same answers as from a real etcd 3.5.30. */
+/** Random calls of random users, with auth on and off, get the same answers as from a real etcd. */
 @Tag("cluster")
 @Tag("full")
 class AuthDifferentialTest {
@@ -30,7 +30,7 @@ class AuthDifferentialTest {
 
     @Test
     void randomCalls_ofRandomUsers_areAnsweredTheSame() {
-        Path etcd = Servers.safeEtcdOrSkip();
+        Path etcd = Servers.etcdOrSkip();
         try (Server subject = Servers.startSubject();
                 Server oracle = EtcdServer.start(etcd);
                 AuthCalls oracleCalls = new AuthCalls(oracle.endpoint());
@@ -73,7 +73,7 @@ class AuthDifferentialTest {
         String line = step + " -> " + expected;
         boolean same = Revisions.comparable(expected, 0).equals(Revisions.comparable(actual, 0))
                 || isUserWithoutPassword(expected, actual)
-                || isAuthStatusForAnybody(expected, actual)
+                || (step.request() instanceof AuthStatusRequest && isAnsweredDespiteItsToken(expected, actual))
                 || (AuthSteps.readsNothing(step.request()) && isNothing(expected) && isNothing(actual));
         if (!same && step.request() instanceof AuthenticateRequest && !again) {
             // Seen once in some 60,000 steps, and not again with the same seed; told, since nobody knows why yet.
@@ -109,12 +109,11 @@ class AuthDifferentialTest {
                         && range.getCount() == 0);
     }
 
-    /** etcd 3.5 tells only root whether auth is on; Lockstep tells everybody, as 3.7 does. */
-    private static boolean isAuthStatusForAnybody(Answer expected, Answer actual) {
-        return expected instanceof Answer.Refused
-                && actual instanceof Answer.Given given
-                && given.message() instanceof AuthStatusResponse status
-                && status.getEnabled();
+    /** Anybody may ask whether auth is on. Only etcd refuses a caller who also sends an invalid token. */
+    private static boolean isAnsweredDespiteItsToken(Answer expected, Answer actual) {
+        return expected instanceof Answer.Refused refused
+                && refused.code() == Status.Code.UNAUTHENTICATED
+                && actual instanceof Answer.Given;
     }
 
     /** Where no password is right, etcd says why, as code Unknown; Lockstep tells nobody which users there are. */

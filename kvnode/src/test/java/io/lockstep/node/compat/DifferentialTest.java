@@ -9,6 +9,8 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.fixtures.EtcdBinary;
+import io.lockstep.fixtures.EtcdBinary.Series;
 import io.lockstep.fixtures.Requests;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +29,8 @@ class DifferentialTest {
     /** Fewer, as defragmenting takes its time. */
     private static final int UPKEEP_SEEDS = Integer.getInteger("differential.upkeepSeeds", 12);
 
+    private static final int OLD_ETCD_SEEDS = 5;
+
     private static final int FIRST_SEED = Integer.getInteger("differential.firstSeed", 1);
     private static final int STEPS_PER_SEED = 400;
     /** After so many seeds that differ the rest would hardly tell more. */
@@ -35,28 +39,35 @@ class DifferentialTest {
     @Test
     @Tag("full")
     void randomSteps_sentToBoth_areAnsweredTheSame() {
-        compare("keys", SEEDS, StepGenerator::ofKeys);
+        compare(Series.V3_7, "keys", SEEDS, StepGenerator::ofKeys);
     }
 
     @Test
     @Tag("full")
     void randomStepsWithLeases_sentToBoth_areAnsweredTheSame() {
-        compare("leases", LEASE_SEEDS, StepGenerator::ofLeases);
+        compare(Series.V3_7, "leases", LEASE_SEEDS, StepGenerator::ofLeases);
     }
 
     @Test
     @Tag("full")
     void randomCallsOfOperators_sentToBoth_areAnsweredTheSame() {
-        compare("upkeep", UPKEEP_SEEDS, StepGenerator::ofUpkeep);
+        compare(Series.V3_7, "upkeep", UPKEEP_SEEDS, StepGenerator::ofUpkeep);
     }
 
-    private static void compare(String what, int seeds, LongFunction<StepGenerator> generators) {
-        Path etcd = Servers.etcdOrSkip();
+    /** Programs that were written for etcd 3.5 must get its answers too. */
+    @Test
+    @Tag("full")
+    void randomStepsWithLeases_sentToEtcd35_areAnsweredTheSame() {
+        compare(Series.V3_5, "leases", OLD_ETCD_SEEDS, StepGenerator::ofLeases);
+    }
+
+    private static void compare(Series series, String what, int seeds, LongFunction<StepGenerator> generators) {
+        Path etcd = EtcdBinary.orSkip(series);
         try (Server subject = Servers.startSubject();
                 Server oracle = EtcdServer.start(etcd);
                 Connection oracleConnection = oracle.connect();
                 Connection subjectConnection = subject.connect()) {
-            AllowedDifferences allowed = AllowedDifferences.ofEtcd35();
+            AllowedDifferences allowed = AllowedDifferences.of(series);
             DifferentialRun run = new DifferentialRun(oracleConnection, subjectConnection, allowed, generators);
             List<String> mismatches = new ArrayList<>();
             for (int seed = FIRST_SEED; seed < FIRST_SEED + seeds && mismatches.size() < MAX_MISMATCHES; seed++) {

@@ -69,9 +69,8 @@ final class Etcdctl {
 
     private static ProcessBuilder builder(List<String> line) {
         ProcessBuilder builder = new ProcessBuilder(line);
-        // Any other variable of this prefix would be an option of etcdctl, or make it warn.
+        // A variable of this prefix would be an option of etcdctl, or make it warn.
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCDCTL_"));
-        builder.environment().put("ETCDCTL_API", "3");
         return builder;
     }
 
@@ -122,23 +121,28 @@ final class Etcdctl {
         String normal = text.replaceAll("127\\.0\\.0\\.1:\\d+", "ADDRESS")
                 .replaceAll("\\b(?=[0-9a-f]*[0-9])[0-9a-f]{13,20}\\b", "ID")
                 .replaceAll("(?i)(\"raft_?(term|index|appliedIndex)\" ?: ?)\\d+", "$1N")
-                .replaceAll("(?i)(\"dbSize(InUse)?\" ?: ?)\\d+", "$1N")
+                .replaceAll("(?i)(\"dbSize(InUse|Quota)?\" ?: ?)\\d+", "$1N")
                 .replaceAll("\\b3\\.\\d+\\.\\d+\\b", "VERSION")
                 .replaceAll("\\b\\d+(\\.\\d+)? [kMG]?B\\b", "SIZE")
                 .replaceAll("\\b\\d+(\\.\\d+)?(ns|\u00c2\u00b5s|ms|s)\\b", "TIME")
+                // etcdctl 3.7 draws tables with Unicode's box characters, which are read here as three bytes each.
+                .replace("\u00e2\u0094\u0082", "|")
+                .replaceAll("\u00e2\u0094[\u0080-\u00bf]", "-")
                 // Tables are as wide as their widest cell.
                 .replaceAll("-{2,}", "-")
                 .replaceAll(" {2,}", " ");
         if (command.arguments().contains("status")) {
-            normal = normal.replaceAll("(, |\\| )\\d+(?=,| \\|)", "$1N").replaceAll("(, |\\| )\\d+(?=,| \\|)", "$1N");
+            normal = normal.replaceAll("(?<=, |\\| )\\d+%?(?=,| \\|)", "N");
         }
         if (command.arguments().contains("timetolive")) {
             normal = normal.replaceAll("(\"(ttl|TTL)\" ?: ?)\\d+", "$1TIME");
         }
         if (command.arguments().contains("hashkv")) {
-            // A hash of 0, which an empty store of ours has, is left out of JSON.
-            normal = normal.replaceAll("\"hash\":\\d+,", "")
-                    .replaceAll("(\"Hash\" : |ADDRESS, |ADDRESS \\| )\\d+", "$1HASH");
+            normal = normal.replaceAll("(\"hash\":|\"Hash\" : |ADDRESS, |ADDRESS \\| )\\d+", "$1HASH");
+        }
+        if (command.arguments().contains("hashkv") && command.arguments().contains("-1")) {
+            // etcd 3.7 repeats a negative revision, and Lockstep names the one that it has hashed.
+            normal = normal.replaceAll("HASH, -?\\d+", "HASH");
         }
         return normal;
     }

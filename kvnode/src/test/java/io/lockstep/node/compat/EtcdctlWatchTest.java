@@ -64,7 +64,6 @@ class EtcdctlWatchTest {
         List<String> line = new ArrayList<>(List.of(etcdctl.toString(), "--endpoints", endpoint, "watch"));
         line.addAll(List.of(arguments.split(" ", -1)));
         ProcessBuilder builder = new ProcessBuilder(line);
-        builder.environment().put("ETCDCTL_API", "3");
         Process process = builder.redirectOutput(output.toFile())
                 .redirectErrorStream(true)
                 .start();

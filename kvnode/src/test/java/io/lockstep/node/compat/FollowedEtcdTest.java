@@ -14,6 +14,8 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.fixtures.EtcdBinary;
+import io.lockstep.fixtures.EtcdBinary.Series;
 import io.lockstep.fixtures.Requests;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.SiteStatusRequest;
@@ -23,7 +25,8 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A site that follows a real etcd has its keys, versions, revisions and leases. */
 @Tag("cluster")
@@ -85,9 +88,10 @@ class FollowedEtcdTest {
         assertThat(copied.getKvsList()).isEqualTo(right.getKvsList());
     }
 
-    @Test
-    void etcdUnderLoad_isCopiedThenFollowed_withAllNumbersEqual() {
-        try (Server source = EtcdServer.start(Servers.etcdOrSkip());
+    @ParameterizedTest
+    @EnumSource(names = {"V3_5", "V3_7"})
+    void etcdUnderLoad_isCopiedThenFollowed_withAllNumbersEqual(Series series) {
+        try (Server source = EtcdServer.start(EtcdBinary.orSkip(series));
                 Server site = LockstepServer.start();
                 Connection etcd = source.connect();
                 Connection standby = site.connect()) {

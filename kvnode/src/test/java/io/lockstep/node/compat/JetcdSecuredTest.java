@@ -132,7 +132,7 @@ class JetcdSecuredTest {
                     .getHeader()
                     .getRevision();
             StatusResponse status = done(maintenance.statusMember(target));
-            assertThat(status.getVersion()).startsWith("3.5.");
+            assertThat(status.getVersion()).startsWith("3.7.");
             assertThat(status.getLeader()).isEqualTo(status.getHeader().getMemberId());
             assertThat(done(maintenance.listAlarms()).getAlarms()).isEmpty();
             done(maintenance.defragmentMember(target));

@@ -210,7 +210,7 @@ class KubernetesUseTest {
         String version = done(client.getMaintenanceClient().statusMember("http://" + server.endpoint()))
                 .getVersion();
         // From 3.5.13 on an API server trusts progress notifications, and lists from its cache.
-        assertThat(version).matches("3\\.5\\.(1[3-9]|[2-9]\\d)");
+        assertThat(version).startsWith("3.7.");
         HttpResponse<String> health = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/health"))

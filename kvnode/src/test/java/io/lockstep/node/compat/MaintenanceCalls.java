@@ -14,6 +14,7 @@ import io.lockstep.api.MemberListResponse;
 import io.lockstep.api.MoveLeaderRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +59,7 @@ final class MaintenanceCalls {
                     .setRaftAppliedIndex(flag(status.getRaftAppliedIndex() > 0))
                     .setDbSize(flag(status.getDbSize() >= status.getDbSizeInUse()))
                     .setDbSizeInUse(flag(status.getDbSizeInUse() > 0))
-                    .addAllErrors(status.getErrorsList())
+                    .addAllErrors(errors(status))
                     .setIsLearner(status.getIsLearner())
                     .build();
         } else if (answer instanceof MemberListResponse list) {
@@ -76,6 +77,11 @@ final class MaintenanceCalls {
             return comparable.build();
         }
         return answer;
+    }
+
+    /** The text of an alarm ends with a space in etcd 3.5 and in Lockstep, but not in etcd 3.7. */
+    static List<String> errors(StatusResponse status) {
+        return status.getErrorsList().stream().map(String::strip).toList();
     }
 
     private static long flag(boolean holds) {

@@ -84,7 +84,7 @@ class MaintenanceDifferentialTest {
                                     .setTargetID(target)
                                     .build())));
         }
-        for (String version : List.of("", "3", "3.4", "3.4.0", "3.4.1", "3.5", "3.5.0", "3.3", "4.4", "x.y", "v3.4")) {
+        for (String version : List.of("", "3", "3.6", "3.6.0", "3.6.1", "3.7", "3.5.0", "3.3", "4.4", "x.y", "v3.4")) {
             calls.add(downgrade(DowngradeRequest.DowngradeAction.VALIDATE, version));
         }
         for (String version : List.of("", "3", "3.5", "3.3.0")) {
@@ -175,9 +175,8 @@ class MaintenanceDifferentialTest {
         calls.add(new Call(
                 "errors of the status " + when,
                 channel -> StatusResponse.newBuilder()
-                        .addAllErrors(MaintenanceGrpc.newBlockingStub(channel)
-                                .status(StatusRequest.getDefaultInstance())
-                                .getErrorsList())
+                        .addAllErrors(MaintenanceCalls.errors(
+                                MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance())))
                         .build()));
         calls.add(new Call(
                 "members " + when,

@@ -25,7 +25,7 @@ final class MaintenanceRequests {
     private static final List<Long> MEMBERS = List.of(0L, 5L, 6L, -1L);
     private static final List<AlarmType> KINDS = List.of(AlarmType.NOSPACE, AlarmType.CORRUPT);
     private static final List<String> VERSIONS =
-            List.of("", "3", "3.4", "3.4.0", "3.4.1", "3.5", "3.5.0", "3.3", "4.4", "x.y", "v3.4");
+            List.of("", "3", "3.4", "3.4.0", "3.4.1", "3.5", "3.6", "3.6.1", "3.7", "3.3", "4.4", "x.y", "v3.4");
     /** Of what may really be set out for, there are meant differences. */
     private static final List<String> REFUSED_VERSIONS = List.of("", "3", "3.5", "3.3.0");
 

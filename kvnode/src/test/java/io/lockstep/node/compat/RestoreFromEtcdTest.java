@@ -9,6 +9,8 @@ import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.fixtures.EtcdBinary;
+import io.lockstep.fixtures.EtcdBinary.Series;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.HostPort;
 import java.nio.file.Files;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a real etcd leaves behind is restored, and compared with that etcd key by key at every revision. */
 @Tag("cluster")
@@ -29,18 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RestoreFromEtcdTest {
     @TempDir
     Path temp;
-
-    /** The etcd in the folder of the program that this variable names. */
-    private static Path etcd(String variable) {
-        if (variable.equals("ETCD_BIN")) {
-            return Servers.etcdOrSkip();
-        }
-        Path etcd = Path.of(System.getenv().getOrDefault(variable, "/")).resolveSibling("etcd");
-        if (!Files.isRegularFile(etcd)) {
-            Servers.skip("SKIPPED: no etcd next to " + variable + "; .ci/etcd provides it");
-        }
-        return etcd;
-    }
 
     private void assertRestoredAs(Path data, List<String> answers) throws Exception {
         try (KvNode node = RestoredMember.from(data, Files.createTempDirectory(temp, "restored"))) {
@@ -51,9 +41,9 @@ class RestoreFromEtcdTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"OLD_ETCDCTL_BIN", "ETCD_BIN"})
-    void snapshotAndDirectory_ofAKilledEtcd_haveAllThatItAcknowledged(String variable) throws Exception {
-        try (ServerProcess etcd = EtcdRecording.start(etcd(variable))) {
+    @EnumSource
+    void snapshotAndDirectory_ofAKilledEtcd_haveAllThatItAcknowledged(Series series) throws Exception {
+        try (ServerProcess etcd = EtcdRecording.start(EtcdBinary.orSkip(series))) {
             Path directory = etcd.location().directory().resolve("data");
             ManagedChannel channel = EtcdRecording.connect(etcd);
             try {

@@ -20,10 +20,10 @@ final class Revisions {
     private static final int FIRST_OWN_FIELD = 1001;
 
     private static final Set<String> REVISION_FIELDS =
-            Set.of("revision", "create_revision", "mod_revision", "compact_revision");
+            Set.of("revision", "create_revision", "mod_revision", "compact_revision", "hash_revision");
     private static final Set<String> IDENTITY_FIELDS = Set.of("cluster_id", "member_id", "raft_term");
-    /** A hash over the files of one implementation says nothing about another; hash_revision came with etcd 3.6. */
-    private static final Set<String> HASH_FIELDS = Set.of("hash", "hash_revision");
+    /** A hash over the files of one implementation says nothing about another. */
+    private static final Set<String> HASH_FIELDS = Set.of("hash");
 
     private Revisions() {}
 

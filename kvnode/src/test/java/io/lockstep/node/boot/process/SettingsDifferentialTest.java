@@ -2,8 +2,8 @@ package io.lockstep.node.boot.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lockstep.fixtures.EtcdBinary;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.NodeStartException;
 import io.lockstep.node.boot.ports.TestPortAllocator;
@@ -60,8 +60,7 @@ final class SettingsDifferentialTest {
 
     @Test
     void whateverStartsEtcd_startsANode_orIsRefusedForAReasonInTheManual() throws Exception {
-        String binary = System.getenv("NEWEST_ETCD_BIN");
-        assumeTrue(binary != null, "needs etcd 3.5.30: set NEWEST_ETCD_BIN");
+        String binary = EtcdBinary.orSkip(EtcdBinary.Series.V3_7).toString();
         List<GeneratedSetting> all = GeneratedSetting.fromHelp(help(binary));
         List<GeneratedSetting> ofEtcd = acceptedBy(binary, all);
 
