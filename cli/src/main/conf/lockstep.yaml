@@ -250,8 +250,8 @@
 # options. Default: true if started as etcd, otherwise false.
 #strict-json:
 
-# The version of etcd that this node reports, for a program that demands another one. The calls of all
-# versions keep working.
+# The version of etcd that this node reports, for a program that demands another one. The calls of
+# all versions keep working.
 #reported-etcd-version: 3.7.5
 
 # The CAs that signed the certificates of other sites: the one that this site follows, and those

@@ -19,6 +19,8 @@ final class AllowedDifferences {
 
     private static final String DUPLICATE_KEY = "etcdserver: duplicate key given in txn request";
 
+    private static final Pattern FAULTS_OF_PUTS = Pattern.compile("key not found|lease not found");
+    private static final Pattern FAULTS_OF_STEPS = Pattern.compile("lease not found|required revision");
     private static final Pattern UNKNOWN_SORT = Pattern.compile("sort_(order|target): \\d");
 
     private final List<Allowed> list;
@@ -40,11 +42,11 @@ final class AllowedDifferences {
                 series == Series.V3_7,
                 List.of(
                         new Allowed(
-                                "a put in a transaction lacks both its key and its lease: the key is named, as in etcd 3.5",
+                                "a transaction has several faults: that of a put is named first, as in etcd 3.5",
                                 exchange -> series == Series.V3_7
                                         && exchange.request() instanceof TxnRequest
-                                        && isRefusal(exchange.expected(), "etcdserver: requested lease not found")
-                                        && isRefusal(exchange.actual(), "etcdserver: key not found")),
+                                        && isRefusal(exchange.expected(), FAULTS_OF_STEPS)
+                                        && isRefusal(exchange.actual(), FAULTS_OF_PUTS)),
                         new Allowed(
                                 "HashKV names the revision that it has hashed: Debian's etcd 3.5 names none, and 3.7 repeats a negative one",
                                 exchange -> exchange.request() instanceof HashKVRequest hash
@@ -65,8 +67,9 @@ final class AllowedDifferences {
                                 EqualButForTime::test)));
     }
 
-    private static boolean isRefusal(Answer answer, String text) {
-        return answer instanceof Answer.Refused refused && refused.text().equals(text);
+    private static boolean isRefusal(Answer answer, Pattern text) {
+        return answer instanceof Answer.Refused refused
+                && text.matcher(refused.text()).find();
     }
 
     private static Answer withoutHashRevision(Answer answer) {
