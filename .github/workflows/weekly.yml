@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [soak, mutations, mutants, matrix]
+        step: [soak, mutations, mutants, matrix, all-suites]
     container:
       image: debian:trixie
       # The fault tests make network namespaces and loop devices, and their killed processes must be reaped.
