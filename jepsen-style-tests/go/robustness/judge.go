@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -36,7 +35,7 @@ func judge(h history, p profile, folder string) (verdict, string) {
 	order := deriveOrder(h.reports)
 	result := validate.ValidateAndReturnVisualize(log, config, order.settle(h.reports), order.requests, searchTimeout)
 
-	outcome, problem := valid, cmp.Or(order.gap, result.Error(), h.incomplete)
+	outcome, problem := valid, errors.Join(result.Error(), order.gap, h.incomplete)
 	switch {
 	case result.Linearization.Status == validate.Failure || result.Watch.Status == validate.Failure || result.Serializable.Status == validate.Failure:
 		outcome = invalid
