@@ -78,7 +78,7 @@ func StartEtcd(config *Config) (*Etcd, error) {
 	return etcd, nil
 }
 
-// serve reports that the member is ready, and returns why it is not, or no longer.
+// serve signals that the member is ready, and waits until it exits. It returns the reason for a failed start or for the exit.
 func (e *Etcd) serve(config *Config) error {
 	select {
 	case <-e.process.Ready:
