@@ -1,12 +1,10 @@
 package io.lockstep.cli.keys;
 
-import io.grpc.Status;
 import io.lockstep.api.Ack;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.SitesServiceProbe;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import picocli.CommandLine.Option;
 
@@ -45,7 +43,7 @@ final class AckOption {
      * Neither serves Lockstep's own calls, but Lockstep 0.1.0 also lacks the one that is tried here.
      */
     void checkServer(KvClient client, Console console) {
-        if ((kind != Kind.all && kind != Kind.sites) || servesOwnCalls(client)) {
+        if ((kind != Kind.all && kind != Kind.sites) || SitesServiceProbe.isServed(client)) {
             return;
         }
         String problem = "etcd and its grpc-proxy ignore --ack " + kind + ", and this endpoint answers like them";
@@ -53,18 +51,6 @@ final class AckOption {
             throw new CommandFailed(problem + ", so nothing was written: give --endpoints the members' own addresses");
         }
         console.error(problem + ", so perhaps only a majority has the write");
-    }
-
-    private static boolean servesOwnCalls(KvClient client) {
-        try {
-            InterruptibleWait.await(client.sites().status());
-            return true;
-        } catch (ClientException failed) {
-            if (failed.code() != Status.Code.UNIMPLEMENTED) {
-                throw failed;
-            }
-            return false;
-        }
     }
 
     /** Names the members or sites that have not confirmed the write, and returns the command's exit code. */

@@ -1,6 +1,5 @@
 package io.lockstep.cli.recover;
 
-import io.grpc.Status;
 import io.lockstep.api.Member;
 import io.lockstep.api.MemberListResponse;
 import io.lockstep.api.ResponseHeader;
@@ -9,6 +8,7 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.SitesServiceProbe;
 import io.lockstep.cli.local.LocalCluster;
 import io.lockstep.cli.output.ControlCharEscaper;
 import io.lockstep.cli.output.SiteView;
@@ -64,7 +64,7 @@ record RunningClusterDiagnosis(RecoverCommand command, KvClient client) {
 
     private int examine(List<Member> members) {
         Console console = command.console();
-        if (hasSites()) {
+        if (SitesServiceProbe.isServed(client)) {
             SiteView site = new SiteStatusReader(console).of(client);
             SupersededSiteRejoin siteRejoin =
                     new SupersededSiteRejoin(client, command.connection, command.other, console);
@@ -126,18 +126,6 @@ record RunningClusterDiagnosis(RecoverCommand command, KvClient client) {
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private boolean hasSites() {
-        try {
-            InterruptibleWait.await(client.sites().status());
-            return true;
-        } catch (ClientException failed) {
-            if (failed.code() != Status.Code.UNIMPLEMENTED) {
-                throw failed;
-            }
-            return false;
         }
     }
 
