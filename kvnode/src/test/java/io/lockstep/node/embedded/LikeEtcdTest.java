@@ -3,7 +3,9 @@ package io.lockstep.node.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.HashKVRequest;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.StatusRequest;
@@ -163,5 +165,15 @@ class LikeEtcdTest {
                 .toIterable()
                 .isNotEmpty()
                 .allMatch(piece -> piece.getVersion().equals("3.7.0"));
+    }
+
+    @Test
+    void hashKv_atTheCompactRevision_reportsThatCompaction() {
+        KVGrpc.newBlockingStub(cluster.channel(0))
+                .withDeadlineAfter(TIMEOUT)
+                .compact(CompactionRequest.newBuilder().setRevision(2).build());
+
+        HashKVRequest request = HashKVRequest.newBuilder().setRevision(2).build();
+        assertThat(maintenance(0).hashKV(request).getCompactRevision()).isEqualTo(2);
     }
 }
