@@ -135,7 +135,7 @@ func panics(work func()) (did bool) {
 
 // watchAll follows all keys at one member. After a compaction, it continues at the oldest revision that is left.
 func watchAll(ctx context.Context, recorder *client.RecordingClient, saw func(revision int64)) {
-	for next := int64(2); ctx.Err() == nil; time.Sleep(5 * time.Millisecond) {
+	for next := int64(1); ctx.Err() == nil; time.Sleep(5 * time.Millisecond) {
 		for response := range recorder.Watch(ctx, "", next, true, true, true) {
 			next = max(next, response.CompactRevision)
 			for _, event := range response.Events {
