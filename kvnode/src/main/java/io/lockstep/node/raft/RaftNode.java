@@ -52,6 +52,7 @@ final class RaftNode {
         this.configuration = new VoterConfiguration(jraft, config.me().address(), storages::term);
         this.requests = new SelfAddressedRaftRequests(config, jraft, storages, fromPeers::heardNanos);
         this.appends = new InlineLogAppender(jraft, new JRaftLock(jraft, storages.voteWrites()));
+        fromPeers.setRole(() -> jraft.isLeader(false), storages::term);
         fromPeers.leaveLoopIf(term -> term > storages.term()
                 || StepTracker.isBusy(storages.voteWrites().stepCounter()));
     }

@@ -9,8 +9,11 @@ import io.lockstep.node.raft.RaftConfig;
  * connections. TCP then backs off for seconds, and the members take each other for dead, although data arrives.
  *
  * <p><b>Rule.</b> A link is congested once such data arrives while the heartbeats are late. A member that is frozen, stalled or cut
- * off neither sends entries nor acknowledges calls. The verdict ends soon after the data stops, or once the heartbeats have long
- * been on time.
+ * off neither sends entries nor acknowledges calls. The verdict ends soon after the data stops, and at once if the peer shows that it
+ * does not lead, because its heartbeats are then not late, but over.
+ *
+ * <p>After a pause of either member, data can overtake a heartbeat too. So the verdict also ends once the heartbeats are on time again.
+ * Only if they are late repeatedly does it outlast their return, because the next delay may then hold up the data as well.
  *
  * <p>This class has no clock or I/O. Any thread may call it.
  */
@@ -21,15 +24,17 @@ final class CongestionRule {
     /** For how many election timeouts the heartbeats may pause, which is enough to replace their connection. */
     static final int HEARTBEAT_TIMEOUTS = 15;
 
+    private final long timeoutNanos;
     private final long pauseNanos;
     private final long lateNanos;
     private final long memoryNanos;
     private long heartbeatNanos;
     private long dataNanos;
     private long evidenceNanos;
+    private boolean isLasting;
 
     CongestionRule(RaftConfig.Timing timing, long nowNanos) {
-        long timeoutNanos = timing.electionTimeout().toNanos();
+        timeoutNanos = timing.electionTimeout().toNanos();
         pauseNanos = PAUSE_TIMEOUTS * timeoutNanos;
         lateNanos = timing.heartbeatInterval().toNanos() + timeoutNanos / 4;
         memoryNanos = HEARTBEAT_TIMEOUTS * timeoutNanos;
@@ -43,22 +48,38 @@ final class CongestionRule {
         heartbeatNanos = nowNanos;
     }
 
+    /** The peer has asked for votes, or has said that it does not lead. */
+    synchronized void onLeadershipEnded(long nowNanos) {
+        heartbeatNanos = nowNanos - memoryNanos;
+        evidenceNanos = heartbeatNanos;
+    }
+
     synchronized void onData(long nowNanos) {
         dataNanos = nowNanos;
         if (nowNanos - heartbeatNanos > lateNanos) {
-            onDelay(nowNanos);
+            boolean isRepeated = isLasting || heartbeatNanos - evidenceNanos > 0;
+            onEvidence(isRepeated && nowNanos - evidenceNanos < memoryNanos, nowNanos);
         }
     }
 
-    /** Records that the link delays data. That counts only on a link with heartbeats, and so not between two followers. */
+    /** Records that the kernel has measured a delay, which no pause explains. */
     synchronized void onDelay(long nowNanos) {
+        onEvidence(true, nowNanos);
+    }
+
+    /** Evidence counts only on a link with heartbeats, and so not between two followers. */
+    private void onEvidence(boolean lasts, long nowNanos) {
         if (nowNanos - heartbeatNanos < memoryNanos) {
+            isLasting = lasts;
             dataNanos = nowNanos;
             evidenceNanos = nowNanos;
         }
     }
 
     synchronized boolean isCongested(long nowNanos) {
-        return nowNanos - dataNanos < pauseNanos && nowNanos - evidenceNanos < memoryNanos;
+        boolean isOnTimeAgain = heartbeatNanos - evidenceNanos > timeoutNanos;
+        return nowNanos - dataNanos < pauseNanos
+                && nowNanos - evidenceNanos < memoryNanos
+                && (isLasting || !isOnTimeAgain);
     }
 }

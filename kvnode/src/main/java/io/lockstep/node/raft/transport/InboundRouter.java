@@ -67,7 +67,8 @@ final class InboundRouter implements PeerServer.Requests {
     @Override
     public void dataArrived(InboundStream stream, long atNanos) {
         if (stallFilter.acknowledges(stream.lane())) {
-            stream.acknowledge();
+            RaftService requests = raftRequests;
+            stream.acknowledge(requests != null && requests.leads());
             linkOf(stream).ifPresent(link -> link.dataArrived(stream.lane(), atNanos));
         }
     }
@@ -86,6 +87,8 @@ final class InboundRouter implements PeerServer.Requests {
             linkOf(stream).ifPresent(link -> link.progress().chunkRequested());
         } else if (frame.message() instanceof AppendEntriesRequest append && append.getEntriesCount() == 0) {
             linkOf(stream).ifPresent(link -> link.congestion().asFollower().onHeartbeat(System.nanoTime()));
+        } else if (frame.type() == MessageType.REQUEST_VOTE) {
+            linkOf(stream).ifPresent(link -> link.congestion().asFollower().onLeadershipEnded(System.nanoTime()));
         }
         RaftService requests = raftRequests;
         if (requests == null) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.proto.peer.CallReply;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
@@ -318,7 +319,7 @@ final class OutboundStream {
                 if (frame.type() == MessageType.APPEND_ENTRIES_REPLY) {
                     answeredAppendId = frame.id();
                 } else if (frame.id() == FrameCodec.NO_RESPONSE) {
-                    acknowledged();
+                    acknowledged(frame.message());
                 }
                 owner.metrics().received(frame.message().getSerializedSize());
                 Sent answered = pending.remove(frame.id());
@@ -331,10 +332,12 @@ final class OutboundStream {
             }
         }
 
-        private void acknowledged() {
+        private void acknowledged(Message notice) {
             acknowledgedNanos = answeredNanos;
             if (lane == Lane.APPEND) {
                 owner.congestion().asLeader().onData(answeredNanos);
+            } else if (notice instanceof CallReply reply && reply.getOutcome() == CallReply.Outcome.FAILED) {
+                owner.congestion().asFollower().onLeadershipEnded(answeredNanos);
             } else if (transferNanos() > 0) {
                 owner.congestion().asFollower().onData(answeredNanos);
             }

@@ -1,5 +1,7 @@
 package io.lockstep.node.raft.transport;
 
+import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
@@ -75,6 +77,11 @@ public final class RaftRequestDispatcher extends RaftService {
     /** Whether a request of a term would wait for the disk. Set before the first request. */
     private LongPredicate waitsForDisk = term -> false;
 
+    /** Set before the first request, like the next field. */
+    private BooleanSupplier leads = () -> false;
+
+    private LongSupplier durableTerm = () -> 0;
+
     /** @param onEntriesAppended runs after each AppendEntries, on the same thread; must not block */
     public RaftRequestDispatcher(
             String groupId, PeerMember self, FirstEntryAppendFilter appendFilter, Runnable onEntriesAppended) {
@@ -96,6 +103,23 @@ public final class RaftRequestDispatcher extends RaftService {
         processors.put(MessageType.GET_FILE, new GetFileRequestProcessor(pool));
         processors.put(MessageType.TIMEOUT_NOW, new TimeoutNowRequestProcessor(pool));
         processors.put(MessageType.PING, new PingRequestProcessor(pool));
+    }
+
+    /** Says where to find this member's role. Call it before requests are served. */
+    public void setRole(BooleanSupplier leads, LongSupplier durableTerm) {
+        this.leads = leads;
+        this.durableTerm = durableTerm;
+    }
+
+    @Override
+    boolean leads() {
+        return leads.getAsBoolean();
+    }
+
+    @Override
+    public long followedId() {
+        RaftLeadership heard = heardLeader;
+        return heard.term() == durableTerm.getAsLong() ? heard.leaderId() : 0;
     }
 
     /** Keeps requests off the event loop while this holds for their term. Call it before requests are served. */

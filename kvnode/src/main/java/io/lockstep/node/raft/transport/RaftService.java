@@ -8,6 +8,12 @@ public abstract class RaftService implements AutoCloseable {
 
     abstract void serve(InboundStream stream, Inbound frame);
 
+    /** Whether this member leads. It waits for neither a lock nor the apply thread. */
+    abstract boolean leads();
+
+    /** The member that this one has heard leading in its current term; 0 if there is none. */
+    abstract long followedId();
+
     @Override
     public abstract void close();
 }

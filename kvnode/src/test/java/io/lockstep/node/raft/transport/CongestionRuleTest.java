@@ -36,6 +36,31 @@ class CongestionRuleTest {
     }
 
     @Test
+    void pause_isForgotten_onceHeartbeatsAreOnTimeAgain() {
+        heartbeatAndData();
+        after(1, this::data);
+        assertThat(after(2, this::heartbeatAndData)).isFalse();
+    }
+
+    @Test
+    void heartbeats_thatAreLateRepeatedly_keepTheVerdictBetweenTheDelays() {
+        for (int delay = 0; delay < 2; delay++) {
+            after(2, this::heartbeatAndData);
+            after(1, this::data);
+        }
+        assertThat(after(14, this::heartbeatAndData)).isTrue();
+    }
+
+    @Test
+    void data_ofAFormerLeader_isNoCongestion() {
+        heartbeatAndData();
+        after(1, this::data);
+        rule.onLeadershipEnded(nowNanos);
+        assertThat(rule.isCongested(nowNanos)).isFalse();
+        assertThat(after(1, this::data)).isFalse();
+    }
+
+    @Test
     void link_betweenTwoFollowers_isNotCongested() {
         rule.onDelay(nowNanos);
 

@@ -132,6 +132,16 @@ class ElectionCrashTest {
         });
         transport.serve(new RaftService() {
             @Override
+            boolean leads() {
+                return false;
+            }
+
+            @Override
+            long followedId() {
+                return 0;
+            }
+
+            @Override
             void serve(InboundStream stream, Inbound frame) {
                 if (!(frame.message() instanceof RequestVoteRequest request)) {
                     stream.answer(frame.id(), RaftRequestDispatcher.error("pretending"));

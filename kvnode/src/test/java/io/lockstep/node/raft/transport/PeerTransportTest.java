@@ -628,6 +628,16 @@ class PeerTransportTest {
         }
 
         @Override
+        boolean leads() {
+            return false;
+        }
+
+        @Override
+        long followedId() {
+            return 0;
+        }
+
+        @Override
         void serve(InboundStream stream, Inbound frame) {
             arrived.add(((RpcRequests.AppendEntriesRequest) frame.message()).getPrevLogIndex());
             if (answers) {

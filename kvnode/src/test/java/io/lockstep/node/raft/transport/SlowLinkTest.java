@@ -49,8 +49,19 @@ class SlowLinkTest {
             .setSuccess(true)
             .build();
 
+    private static final Message PRE_VOTE = RpcRequests.RequestVoteRequest.newBuilder()
+            .setGroupId("g")
+            .setServerId("a")
+            .setPeerId("b")
+            .setTerm(2)
+            .setLastLogTerm(1)
+            .setLastLogIndex(1)
+            .setPreVote(true)
+            .build();
+
     private final Queue<Runnable> heldAnswers = new ConcurrentLinkedQueue<>();
     private volatile boolean holdsAnswers;
+    private volatile boolean leads = true;
     private volatile Message answer = ANSWER;
     private final EventLoops clientLoops = EventLoops.forClients();
     private List<PeerMember> members;
@@ -70,7 +81,7 @@ class SlowLinkTest {
         far = start(members.get(1), relay.farPort(), members);
         near = start(members.get(0), port, members);
         far.calls().handle("k", (from, payload) -> CompletableFuture.completedFuture(ByteString.EMPTY));
-        far.serve(new Responder());
+        far.serve(new Responder(1));
         client.bind(near);
         link = near.linkTo(members.get(1).address().hostPort());
         await().atMost(TIMEOUT).until(() -> link.isComplete() && far.isUsable(1));
@@ -135,20 +146,47 @@ class SlowLinkTest {
 
     @Test
     void forwardedWrite_thatDelaysHeartbeats_extendsTheTimeoutsAtBothEnds_unlessTheLeaderIsStalled() throws Exception {
-        near.serve(new Responder());
-        forward(10_000).join();
-        relay.stopBusiest();
-        forward(16 << 20);
-        sendHeartbeatFromFar().join();
-        holdsAnswers = true;
-        var unanswered = sendHeartbeatFromFar();
+        var unanswered = congestByAForwardedWrite();
 
-        trickleUntil(() -> far.leaderExtensionNanos() > 0 && near.followerExtensionNanos() > 0);
         assertThat(near.transferNanos()).isPositive();
         far.stallFilter().set(true, true);
 
         trickleUntil(() -> far.leaderExtensionNanos() + near.followerExtensionNanos() == 0);
         assertThat(unanswered).isNotDone();
+    }
+
+    @Test
+    void forwardedWrite_toAMemberThatHasSteppedDown_isNoCongestion() throws Exception {
+        congestByAForwardedWrite();
+
+        leads = false;
+
+        trickleUntil(() -> near.followerExtensionNanos() == 0);
+        assertThat(near.transferNanos()).isPositive();
+    }
+
+    /** An older release does not say in its acknowledgements whether it leads. */
+    @Test
+    void forwardedWrite_toAMemberThatAsksForVotes_isNoCongestion() throws Exception {
+        congestByAForwardedWrite();
+        holdsAnswers = false;
+
+        sendFromFar(PRE_VOTE).join();
+
+        assertThat(near.followerExtensionNanos()).isZero();
+    }
+
+    /** Returns the leader's heartbeat that stays unanswered. */
+    private CompletableFuture<Object> congestByAForwardedWrite() throws Exception {
+        near.serve(new Responder(2));
+        forward(10_000).join();
+        relay.stopBusiest();
+        forward(16 << 20);
+        sendFromFar(heartbeat().build()).join();
+        holdsAnswers = true;
+        var unanswered = sendFromFar(heartbeat().build());
+        trickleUntil(() -> far.leaderExtensionNanos() > 0 && near.followerExtensionNanos() > 0);
+        return unanswered;
     }
 
     @Test
@@ -297,10 +335,10 @@ class SlowLinkTest {
         });
     }
 
-    private CompletableFuture<Object> sendHeartbeatFromFar() throws RemotingException {
+    private CompletableFuture<Object> sendFromFar(Message request) throws RemotingException {
         RaftRpcClient leader = new RaftRpcClient();
         leader.bind(far);
-        return send(leader, members.get(0), heartbeat().build(), TIMEOUT.toMillis());
+        return send(leader, members.get(0), request, TIMEOUT.toMillis());
     }
 
     private void stopEntries() throws RemotingException {
@@ -357,6 +395,22 @@ class SlowLinkTest {
     }
 
     private final class Responder extends RaftService {
+        private final long peer;
+
+        Responder(long peer) {
+            this.peer = peer;
+        }
+
+        @Override
+        boolean leads() {
+            return leads;
+        }
+
+        @Override
+        long followedId() {
+            return peer;
+        }
+
         @Override
         void serve(InboundStream stream, Inbound frame) {
             if (holdsAnswers) {
