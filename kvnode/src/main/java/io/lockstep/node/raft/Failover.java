@@ -138,8 +138,6 @@ final class Failover implements AutoCloseable {
             boolean expires = isLeaderLost() && jraft.getNodeState() == State.STATE_FOLLOWER;
             if (expires) {
                 JRaftInternals.get().expireLeader(jraft);
-                // The timer is the fallback, but it does not run for a learner that was promoted in this term.
-                JRaftInternals.get().electionTimer(jraft).start();
             }
             return expires;
         } finally {

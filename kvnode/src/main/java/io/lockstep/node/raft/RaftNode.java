@@ -1,6 +1,5 @@
 package io.lockstep.node.raft;
 
-import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.conf.Configuration;
 import io.lockstep.node.base.loops.DaemonThreads;
@@ -50,14 +49,14 @@ final class RaftNode {
         this.fromPeers = fromPeers;
         this.storages = storages;
         this.configuration = new VoterConfiguration(jraft, config.me().address(), storages::term);
-        this.requests = new SelfAddressedRaftRequests(config, jraft, storages, fromPeers::heardNanos);
+        this.requests = new SelfAddressedRaftRequests(config, jraft, storages);
         this.appends = new InlineLogAppender(jraft, new JRaftLock(jraft, storages.voteWrites()));
         fromPeers.setRole(() -> jraft.isLeader(false), storages::term);
         fromPeers.leaveLoopIf(term -> term > storages.term()
                 || StepTracker.isBusy(storages.voteWrites().stepCounter()));
     }
 
-    Node jraft() {
+    SlowDiskElectionNode jraft() {
         return jraft;
     }
 

@@ -1,7 +1,6 @@
 package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
@@ -26,58 +25,22 @@ final class SelfAddressedRaftRequests {
     private final PeerId self;
     private final LongSupplier term;
     private final StepTracker voteWrites;
-    private final LongSupplier heardNanos;
 
-    /** When a leader was last heard from, and how many checks in a row found it silent. Watchdog thread only. */
-    private long lastHeardNanos;
-
-    private int silentChecks;
-
-    /** @param heardNanos supplies the time of the last message from a leader */
-    SelfAddressedRaftRequests(
-            RaftConfig config, NodeImpl jraft, GuardedStorageFactory storages, LongSupplier heardNanos) {
+    SelfAddressedRaftRequests(RaftConfig config, NodeImpl jraft, GuardedStorageFactory storages) {
         this.config = config;
         this.jraft = jraft;
         this.self = PeerIds.of(config.me().address());
         this.term = storages::term;
         this.voteWrites = storages.voteWrites();
-        this.heardNanos = heardNanos;
-    }
-
-    /**
-     * Starts an election if the leader is gone and JRaft does not notice. JRaft starts no election timer for a member
-     * that is a learner when a term begins, not even if it becomes a voter in that term. Such a member would wait
-     * forever for a leader that is gone, and refuse its vote to members with a shorter log. To be called every second
-     * by the watchdog.
-     */
-    void campaignIfLeaderIsGone() {
-        long heard = heardNanos.getAsLong();
-        silentChecks = heard == lastHeardNanos ? silentChecks + 1 : 0;
-        lastHeardNanos = heard;
-        // Counts checks instead of time: a process that was paused has heard nothing either.
-        if (silentChecks < 3 + 3 * config.electionTimeout().toSeconds()
-                || jraft.getNodeState() != State.STATE_FOLLOWER
-                || jraft.getLeaderId() == null // without a known leader, the election timer runs
-                || !jraft.getCurrentConf().contains(self)) {
-            return;
-        }
-        LOG.info("the leader is silent and JRaft's election timer is not running, so this member starts an"
-                + " election");
-        silentChecks = 0;
-        campaign(term.getAsLong());
     }
 
     /** Starts an election at once, unless there has been one since the cluster was bootstrapped. */
     void campaignFirst() {
-        campaign(0);
-    }
-
-    private void campaign(long ifStillIn) {
         RpcRequests.TimeoutNowRequest request = RpcRequests.TimeoutNowRequest.newBuilder()
                 .setGroupId(config.groupId())
                 .setServerId(self.toString())
                 .setPeerId(self.toString())
-                .setTerm(ifStillIn)
+                .setTerm(0)
                 .build();
         jraft.handleTimeoutNowRequest(request, new RpcRequestClosure(new NoAnswer()));
     }

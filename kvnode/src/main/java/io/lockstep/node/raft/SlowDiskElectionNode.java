@@ -1,5 +1,7 @@
 package io.lockstep.node.raft;
 
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -127,6 +129,17 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
     public void handlePreVoteResponse(PeerId voter, long ofTerm, RequestVoteResponse response) {
         if (!response.getGranted() || (getLeaderId() == null && failover().countsGrantOf(voter))) {
             super.handlePreVoteResponse(voter, ofTerm, response);
+        }
+    }
+
+    /**
+     * Starts a voter's election timer, unless it runs. JRaft starts none for a member that is a learner when a term begins, not even if it
+     * is promoted in that term. Such a member would never give up on its leader. Waits for JRaft's lock.
+     */
+    void startTimerIfPromoted() {
+        Configuration newest = getCurrentConf();
+        if (getNodeState() == State.STATE_FOLLOWER && newest != null && newest.contains(getServerId())) {
+            JRaftInternals.get().electionTimer(this).start();
         }
     }
 

@@ -94,7 +94,7 @@ final class WatchdogScheduler implements AutoCloseable {
         }
         rollbackDetector.saveReports();
         stalls.voters(node.newestVoters());
-        node.requests().campaignIfLeaderIsGone();
+        node.jraft().startTimerIfPromoted();
         Verdict verdict = watchdog.check(System.nanoTime(), context.view().leads(), node.durableIndex(), peers(node));
         if (verdict instanceof Verdict.HandOver handOver) {
             LOG.error(
