@@ -71,7 +71,7 @@ final class Failover implements AutoCloseable {
     }
 
     private void probe(PeerMember peer, Contact last, int probesLeft) {
-        if (probesLeft == 0 || !last.equals(contact()) || peer.memberId() != leaderId(last)) {
+        if (probesLeft == 0 || !last.equals(contact()) || peer.memberId() != transport.followedId()) {
             return;
         }
         transport.hasCrashed(peer).thenAccept(hasCrashed -> {
@@ -86,10 +86,10 @@ final class Failover implements AutoCloseable {
     /** Any data counts, since heartbeats may be stuck behind it. A cluster that is short of CPU keeps JRaft's slower timer. */
     private void checkSilence() {
         Contact last = contact();
-        long leaderId = leaderId(last);
+        long leaderId = transport.followedId();
         long silentNanos = Math.min(System.nanoTime() - last.heardNanos(), transport.silentNanos(leaderId));
-        long extensionNanos = Math.max(transport.cpu().extensionNanos(leaderId), transport.followerExtensionNanos());
-        boolean isSilent = silence.check(silentNanos, extensionNanos, System.nanoTime());
+        long allowedNanos = transport.timeouts().leaderSilenceNanos(leaderId);
+        boolean isSilent = silence.check(silentNanos, allowedNanos, System.nanoTime());
         runAt(silence.dueNanos(), this::checkSilence);
         if (isSilent && !transport.cpu().delaysCommits(leaderId)) {
             view.members()
@@ -162,12 +162,6 @@ final class Failover implements AutoCloseable {
 
     synchronized boolean countsGrantOf(PeerId voter) {
         return rules.countsGrantOf(voter.toString(), now());
-    }
-
-    /** Returns 0 if no other member has led in that term. */
-    private long leaderId(Contact contact) {
-        RaftLeadership heard = follower.fromPeers().heardLeader();
-        return heard.term() == contact.term() ? heard.leaderId() : 0;
     }
 
     private Contact contact() {

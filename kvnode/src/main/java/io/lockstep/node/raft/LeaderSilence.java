@@ -18,13 +18,13 @@ final class LeaderSilence {
     /**
      * Returns whether the silence has lasted for the timeout.
      *
-     * @param extensionNanos how much longer it may last, because this member or the leader has lacked CPU time, or their link is congested
+     * @param allowedNanos the timeout, with its extensions
      */
-    boolean check(long silentNanos, long extensionNanos, long nowNanos) {
+    boolean check(long silentNanos, long allowedNanos, long nowNanos) {
         if (nowNanos - dueNanos > timeoutNanos / 4) {
             listeningSinceNanos = nowNanos;
         }
-        long leftNanos = timeoutNanos + extensionNanos - Math.min(silentNanos, nowNanos - listeningSinceNanos);
+        long leftNanos = allowedNanos - Math.min(silentNanos, nowNanos - listeningSinceNanos);
         dueNanos = nowNanos + (leftNanos > 0 ? Math.min(leftNanos, timeoutNanos / 2) : timeoutNanos / 2);
         return leftNanos <= 0;
     }

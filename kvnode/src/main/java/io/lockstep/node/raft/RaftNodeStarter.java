@@ -49,7 +49,7 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
         RaftOptions raftOptions = JRaftOptions.raft(config, transport.cpu());
         GuardedLogStorage log = openLog(raftOptions);
         PeerId self = PeerIds.of(config.me().address());
-        SlowDiskElectionNode jraft = new SlowDiskElectionNode(config, self);
+        SlowDiskElectionNode jraft = new SlowDiskElectionNode(config, self, transport.timeouts());
         var owner = new GuardedStorageFactory.Owner(() -> context.lifecycle().running() != null, this::fail);
         GuardedStorageFactory storages =
                 new GuardedStorageFactory(log, context.state().appliedIndex(), owner, snapshots.verifier(), jraft);

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.node.raft.timing.Timeouts;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A voter stores the new term and its vote in one write, where JRaft makes two.
- *   <li>The election timers stand still during that write, and then run for the time of {@link ElectionBackoff}. They
+ *   <li>The election timers stand still during that write, and then run for the time of {@link Timeouts#electionMillis}. They
  *       return to the election timeout as soon as there is a leader.
  * </ul>
  *
@@ -29,7 +30,7 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
     /** JRaft's timers can't pause, so they are set to a time that outlasts a slow write. */
     private static final int PAUSED_MILLIS = 60_000;
 
-    private final int electionTimeoutMillis;
+    private final Timeouts timeouts;
 
     /** Shared by JRaft's threads and the peer port. JRaft holds this node's own monitor while it waits for a shutdown. */
     private final Object timers = new Object();
@@ -46,9 +47,9 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
     /** Set before {@link #init} starts JRaft's threads. */
     private @Nullable Failover failover;
 
-    SlowDiskElectionNode(RaftConfig config, PeerId self) {
+    SlowDiskElectionNode(RaftConfig config, PeerId self, Timeouts timeouts) {
         super(config.groupId(), self);
-        this.electionTimeoutMillis = (int) config.electionTimeout().toMillis();
+        this.timeouts = timeouts;
     }
 
     void setFailover(Failover failover) {
@@ -102,8 +103,8 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
         synchronized (timers) {
             resetTimers(
                     leaderlessTerms == 0
-                            ? electionTimeoutMillis
-                            : ElectionBackoff.timeoutMillis(electionTimeoutMillis, leaderlessTerms - 1, millis));
+                            ? timeouts.electionMillis(0, 0)
+                            : timeouts.electionMillis(leaderlessTerms - 1, millis));
         }
     }
 
@@ -147,7 +148,7 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
         synchronized (timers) {
             if (leaderTerm == term) {
                 leaderlessTerms = 0;
-                resetTimers(electionTimeoutMillis);
+                resetTimers(timeouts.electionMillis(0, 0));
             }
         }
     }

@@ -60,6 +60,7 @@ final class StallWatchdog {
 
     void voters(Set<PeerAddress> current) {
         voters = current;
+        transport.setOtherVoters(otherVoters());
     }
 
     void tick() {

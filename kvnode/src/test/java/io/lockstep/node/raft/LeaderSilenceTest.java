@@ -19,7 +19,7 @@ class LeaderSilenceTest {
 
     @Test
     void silence_duringAPauseOfThisMember_doesNotCount() {
-        assertThat(silence.check(9_000, 0, 9_000)).isFalse();
+        assertThat(silence.check(9_000, 1_000, 9_000)).isFalse();
         assertThat(noticedAt(0, 0)).isEqualTo(10_000);
     }
 
@@ -27,7 +27,7 @@ class LeaderSilenceTest {
         long now;
         do {
             now = silence.dueNanos();
-        } while (!silence.check(Math.max(0, now - lastMessage), extension, now));
+        } while (!silence.check(Math.max(0, now - lastMessage), 1_000 + extension, now));
         return now;
     }
 }

@@ -59,11 +59,6 @@ public final class CpuPressure {
         return Math.max(extensionNanos(), LostTime.nanosAt(reported.getOrDefault(memberId, 0)));
     }
 
-    /** The same for the responses of any voters. */
-    public long longestExtensionNanos() {
-        return reported.keySet().stream().mapToLong(this::extensionNanos).max().orElseGet(this::extensionNanos);
-    }
-
     /** Returns a timer's interval in the time that this member has had, which makes it up to four times as long. */
     public long stretched(long millis) {
         return millis + millis * LostTime.nanosAt(percent()) / TimeUnit.SECONDS.toNanos(1);

@@ -1,18 +1,18 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.raft.timing.CongestionRule;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.RaftConfig;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a {@link CongestionRule} for each role of this member on one link, and turns their verdicts into longer timeouts. */
+/** Keeps a {@link CongestionRule} for each role of this member on one link. */
 final class CongestionMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(CongestionMonitor.class);
     private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final PeerMember peer;
-    private final long timeoutNanos;
     private final CongestionRule asLeader;
     private final CongestionRule asFollower;
 
@@ -21,7 +21,6 @@ final class CongestionMonitor {
 
     CongestionMonitor(PeerMember peer, RaftConfig.Timing timing) {
         this.peer = peer;
-        this.timeoutNanos = timing.electionTimeout().toNanos();
         this.asLeader = new CongestionRule(timing, System.nanoTime());
         this.asFollower = new CongestionRule(timing, System.nanoTime());
     }
@@ -35,28 +34,17 @@ final class CongestionMonitor {
     }
 
     boolean isCongested() {
-        return leaderExtensionNanos() > 0 || followerExtensionNanos() > 0;
+        long nowNanos = System.nanoTime();
+        return asLeader.isCongested(nowNanos) || asFollower.isCongested(nowNanos);
     }
 
-    long leaderExtensionNanos() {
-        return asLeader.isCongested(System.nanoTime()) ? CongestionRule.HEARTBEAT_TIMEOUTS * timeoutNanos : 0;
-    }
-
-    long followerExtensionNanos() {
-        return asFollower.isCongested(System.nanoTime()) ? CongestionRule.HEARTBEAT_TIMEOUTS * timeoutNanos : 0;
-    }
-
-    /** Returns how much longer the link's own timeouts are. Called by the timer thread. */
-    long tick(long nowNanos) {
-        if (!isCongested()) {
-            return 0;
-        }
-        if (nowNanos - loggedNanos >= LOG_PAUSE_NANOS) {
+    /** Called by the timer thread. */
+    void logIfCongested(long nowNanos) {
+        if (nowNanos - loggedNanos >= LOG_PAUSE_NANOS && isCongested()) {
             loggedNanos = nowNanos;
             LOG.info(
                     "timeouts for peer {} are longer for now: data arrives late, as on a full link or after a pause",
                     peer.address().hostPort());
         }
-        return CongestionRule.PAUSE_TIMEOUTS * timeoutNanos;
     }
 }

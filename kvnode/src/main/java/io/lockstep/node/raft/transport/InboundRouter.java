@@ -43,6 +43,11 @@ final class InboundRouter implements PeerServer.Requests {
         return raftRequests != null;
     }
 
+    long followedId() {
+        RaftService requests = raftRequests;
+        return requests == null ? 0 : requests.followedId();
+    }
+
     void onDisconnected(Consumer<PeerMember> listener) {
         disconnectListener = listener;
     }

@@ -171,10 +171,11 @@ final class PeerLink implements OutboundStream.Owner {
     /**
      * Expires overdue requests, drops dead connections and opens missing streams. Called by the timer thread.
      *
-     * @param cpuExtensionNanos how much longer each timeout is, because this member or the peer is short of CPU
+     * @param extensionNanos how much longer each timeout is
+     * @param lostNanos the time that this member or the peer has lost for lack of CPU
      */
-    void tick(long nowNanos, long cpuExtensionNanos) {
-        long extensionNanos = Math.max(cpuExtensionNanos, congestion.tick(nowNanos));
+    void tick(long nowNanos, long extensionNanos, long lostNanos) {
+        congestion.logIfCongested(nowNanos);
         advanceClocks(nowNanos, extensionNanos);
         followGate();
         if (isAwaited(Lane.APPEND)) {
@@ -197,7 +198,7 @@ final class PeerLink implements OutboundStream.Owner {
                 drop(List.of(connection), "no handshake" + (mayBeMtu ? "; if this repeats, check the link's MTU" : ""));
             }
         }
-        openMissing(nowNanos, cpuExtensionNanos);
+        openMissing(nowNanos, lostNanos);
         takeWrongChannels().forEach(ManagedChannel::shutdownNow);
     }
 
@@ -306,12 +307,12 @@ final class PeerLink implements OutboundStream.Owner {
         return givesUp;
     }
 
-    private synchronized void openMissing(long nowNanos, long extensionNanos) {
+    private synchronized void openMissing(long nowNanos, long lostNanos) {
         if (closed || cut || !handshake.isReady()) {
             return;
         }
         boolean due = nowNanos - nextAttemptNanos >= 0;
-        boolean mayRedial = nowNanos - redialedNanos >= Math.min(extensionNanos, MAX_REDIAL_DELAY_NANOS);
+        boolean mayRedial = nowNanos - redialedNanos >= Math.min(lostNanos, MAX_REDIAL_DELAY_NANOS);
         for (PeerConnection connection : connections) {
             if (!streams.keySet().containsAll(connection.lanes())) {
                 openMissing(connection, due, mayRedial, nowNanos);

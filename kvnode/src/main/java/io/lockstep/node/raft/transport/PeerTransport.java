@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.raft.timing.Timeouts;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.Message;
 import io.lockstep.node.base.admission.MemoryPlan;
@@ -34,7 +35,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,6 +75,8 @@ public final class PeerTransport implements AutoCloseable {
     private final Map<String, PeerLink> linksByAddress = new ConcurrentHashMap<>();
 
     private final Map<Long, PeerLink> linksByMember = new ConcurrentHashMap<>();
+    private final LinkSignals signals = new LinkSignals(cpu, linksByMember::get);
+    private final Timeouts timeouts;
     /** The peer port's own event loops, separate so that client load can't delay a heartbeat. */
     private final EventLoops loops;
 
@@ -145,6 +147,7 @@ public final class PeerTransport implements AutoCloseable {
         this.config = config;
         this.clientLoops = clientLoops;
         this.dialer = dialer;
+        this.timeouts = new Timeouts(config.timing(), signals);
         String name = "peer-" + config.me().idText();
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(task, name + "-timer"));
         this.workers = new ThreadPoolExecutor(
@@ -248,21 +251,26 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Returns for how long a large request of this member has been arriving at a peer; 0 if there is none. */
     public long transferNanos() {
-        return longest(PeerLink::transferNanos);
+        return linksByMember.values().stream().mapToLong(PeerLink::transferNanos).reduce(0, Math::max);
     }
 
-    /** How much longer this member waits for heartbeats, because the link to its leader is congested. */
-    public long followerExtensionNanos() {
-        return longest(link -> link.congestion().followerExtensionNanos());
+    public Timeouts timeouts() {
+        return timeouts;
     }
 
-    /** How much longer this member waits for a majority, because the link to a follower is congested. */
-    long leaderExtensionNanos() {
-        return longest(link -> link.congestion().leaderExtensionNanos());
+    /** Says whose silence counts against a leader's majority. */
+    public void setOtherVoters(List<Long> memberIds) {
+        signals.setOtherVoters(memberIds);
     }
 
-    private long longest(ToLongFunction<PeerLink> nanos) {
-        return linksByMember.values().stream().mapToLong(nanos).reduce(0, Math::max);
+    /** Whether a follower has answered a heartbeat within the election timeout. */
+    public boolean answers(long memberId) {
+        return signals.answers(memberId);
+    }
+
+    /** See {@link RaftService#followedId}. */
+    public long followedId() {
+        return inbound.followedId();
     }
 
     /** Sets the handler for requests to join the cluster. The handler must not block. */
@@ -404,7 +412,8 @@ public final class PeerTransport implements AutoCloseable {
         }
         for (PeerLink link : linksByMember.values()) {
             try {
-                link.tick(now, cpu.extensionNanos(link.peer().memberId()));
+                long peerId = link.peer().memberId();
+                link.tick(now, timeouts.connectionExtensionNanos(peerId), cpu.extensionNanos(peerId));
             } catch (RuntimeException e) {
                 // A failure in one link must not keep the timer from serving the others.
                 LOG.error("the link to {} failed", link.peer().address().hostPort(), e);

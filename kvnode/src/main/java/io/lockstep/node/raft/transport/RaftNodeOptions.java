@@ -1,13 +1,13 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.raft.timing.Timeouts;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import java.util.concurrent.TimeUnit;
 
 /**
  * JRaft's node options plus the transport, because JRaft's global RPC client factory is given only the options.
  *
- * <p>JRaft reads two timeouts from here whenever it judges a silence, and they grow while CPU time is short or a link is {@link
- * CongestionRule congested}. That only delays elections. No read relies on them.
+ * <p>JRaft reads two timeouts from here whenever it judges a silence, and gets those of {@link Timeouts}.
  */
 public final class RaftNodeOptions extends NodeOptions {
     private final PeerTransport transport;
@@ -20,26 +20,14 @@ public final class RaftNodeOptions extends NodeOptions {
         return transport;
     }
 
-    /** A starting node derives the intervals of its timers from this, so it gets the plain value. */
+    /** A starting node derives the intervals of its timers from this, and a leader the limit of a transfer. Neither follows anybody. */
     @Override
     public int getElectionTimeoutMs() {
-        if (!transport.isServing()) {
-            return super.getElectionTimeoutMs();
-        }
-        return super.getElectionTimeoutMs()
-                + extensionMillis(
-                        transport.followerExtensionNanos(), transport.cpu().extensionNanos());
+        return (int) TimeUnit.NANOSECONDS.toMillis(transport.timeouts().leaderSilenceNanos(transport.followedId()));
     }
 
-    /** How long a leader stays without the responses of a majority. */
     @Override
     public int getLeaderLeaseTimeoutMs() {
-        return super.getLeaderLeaseTimeoutMs()
-                + extensionMillis(
-                        transport.leaderExtensionNanos(), transport.cpu().longestExtensionNanos());
-    }
-
-    private static int extensionMillis(long forCongestionNanos, long forCpuNanos) {
-        return (int) TimeUnit.NANOSECONDS.toMillis(Math.max(forCongestionNanos, forCpuNanos));
+        return (int) TimeUnit.NANOSECONDS.toMillis(transport.timeouts().majoritySilenceNanos());
     }
 }

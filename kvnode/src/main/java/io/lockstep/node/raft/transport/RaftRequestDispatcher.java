@@ -117,7 +117,7 @@ public final class RaftRequestDispatcher extends RaftService {
     }
 
     @Override
-    public long followedId() {
+    long followedId() {
         RaftLeadership heard = heardLeader;
         return heard.term() == durableTerm.getAsLong() ? heard.leaderId() : 0;
     }

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.raft.timing.CongestionRule;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;

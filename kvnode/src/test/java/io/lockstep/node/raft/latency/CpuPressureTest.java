@@ -20,6 +20,6 @@ class CpuPressureTest {
     @Test
     void timeouts_ofAPeerThatNeverRuns_growUpToACap() {
         cpu.onReports(Map.of(2L, 100, 3L, 0));
-        assertThat(cpu.extensionNanos(2)).isEqualTo(3_000_000_000L).isEqualTo(cpu.longestExtensionNanos());
+        assertThat(cpu.extensionNanos(2)).isEqualTo(3_000_000_000L);
     }
 }

@@ -83,6 +83,8 @@ class SlowLinkTest {
         far.calls().handle("k", (from, payload) -> CompletableFuture.completedFuture(ByteString.EMPTY));
         far.serve(new Responder(1));
         client.bind(near);
+        near.setOtherVoters(List.of(2L));
+        far.setOtherVoters(List.of(1L));
         link = near.linkTo(members.get(1).address().hostPort());
         await().atMost(TIMEOUT).until(() -> link.isComplete() && far.isUsable(1));
     }
@@ -120,12 +122,12 @@ class SlowLinkTest {
 
         await().atMost(TIMEOUT).until(() -> {
             send(entries(4_000)).join();
-            return near.leaderExtensionNanos() > 0 && far.followerExtensionNanos() > 0;
+            return isCongested(near, 2) && isCongested(far, 1);
         });
 
         assertThat(new RaftNodeOptions(near).getLeaderLeaseTimeoutMs()).isEqualTo(15_900);
         assertThat(new RaftNodeOptions(far).getElectionTimeoutMs()).isEqualTo(16_000);
-        await().atMost(TIMEOUT).until(() -> near.leaderExtensionNanos() + far.followerExtensionNanos() == 0);
+        await().atMost(TIMEOUT).until(() -> !isCongested(near, 2) && !isCongested(far, 1));
     }
 
     @Test
@@ -151,7 +153,7 @@ class SlowLinkTest {
         assertThat(near.transferNanos()).isPositive();
         far.stallFilter().set(true, true);
 
-        trickleUntil(() -> far.leaderExtensionNanos() + near.followerExtensionNanos() == 0);
+        trickleUntil(() -> !isCongested(near, 2) && !isCongested(far, 1));
         assertThat(unanswered).isNotDone();
     }
 
@@ -161,7 +163,7 @@ class SlowLinkTest {
 
         leads = false;
 
-        trickleUntil(() -> near.followerExtensionNanos() == 0);
+        trickleUntil(() -> !isCongested(near, 2));
         assertThat(near.transferNanos()).isPositive();
     }
 
@@ -173,7 +175,7 @@ class SlowLinkTest {
 
         sendFromFar(PRE_VOTE).join();
 
-        assertThat(near.followerExtensionNanos()).isZero();
+        assertThat(isCongested(near, 2)).isFalse();
     }
 
     /** Returns the leader's heartbeat that stays unanswered. */
@@ -185,7 +187,7 @@ class SlowLinkTest {
         sendFromFar(heartbeat().build()).join();
         holdsAnswers = true;
         var unanswered = sendFromFar(heartbeat().build());
-        trickleUntil(() -> far.leaderExtensionNanos() > 0 && near.followerExtensionNanos() > 0);
+        trickleUntil(() -> isCongested(near, 2) && isCongested(far, 1));
         return unanswered;
     }
 
@@ -339,6 +341,11 @@ class SlowLinkTest {
         RaftRpcClient leader = new RaftRpcClient();
         leader.bind(far);
         return send(leader, members.get(0), request, TIMEOUT.toMillis());
+    }
+
+    private static boolean isCongested(PeerTransport at, long peerId) {
+        return at.timeouts().leaderSilenceNanos(peerId) > TIMEOUT.toNanos() / 2
+                || at.timeouts().majoritySilenceNanos() > TIMEOUT.toNanos() / 2;
     }
 
     private void stopEntries() throws RemotingException {

@@ -1,4 +1,4 @@
-package io.lockstep.node.raft.transport;
+package io.lockstep.node.raft.timing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

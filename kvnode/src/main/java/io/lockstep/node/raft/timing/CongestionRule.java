@@ -1,4 +1,4 @@
-package io.lockstep.node.raft.transport;
+package io.lockstep.node.raft.timing;
 
 import io.lockstep.node.raft.RaftConfig;
 
@@ -17,7 +17,7 @@ import io.lockstep.node.raft.RaftConfig;
  *
  * <p>This class has no clock or I/O. Any thread may call it.
  */
-final class CongestionRule {
+public final class CongestionRule {
     /** For how many election timeouts the data may pause, which lets TCP repeat a packet three times. */
     static final int PAUSE_TIMEOUTS = 3;
 
@@ -33,7 +33,7 @@ final class CongestionRule {
     private long evidenceNanos;
     private boolean isLasting;
 
-    CongestionRule(RaftConfig.Timing timing, long nowNanos) {
+    public CongestionRule(RaftConfig.Timing timing, long nowNanos) {
         timeoutNanos = timing.electionTimeout().toNanos();
         pauseNanos = PAUSE_TIMEOUTS * timeoutNanos;
         lateNanos = timing.heartbeatInterval().toNanos() + timeoutNanos / 4;
@@ -44,17 +44,17 @@ final class CongestionRule {
     }
 
     /** Any AppendEntries without entries counts. A leader sends one first in each term, and after each failure. */
-    synchronized void onHeartbeat(long nowNanos) {
+    public synchronized void onHeartbeat(long nowNanos) {
         heartbeatNanos = nowNanos;
     }
 
     /** The peer has asked for votes, or has said that it does not lead. */
-    synchronized void onLeadershipEnded(long nowNanos) {
+    public synchronized void onLeadershipEnded(long nowNanos) {
         heartbeatNanos = nowNanos - memoryNanos;
         evidenceNanos = heartbeatNanos;
     }
 
-    synchronized void onData(long nowNanos) {
+    public synchronized void onData(long nowNanos) {
         dataNanos = nowNanos;
         if (nowNanos - heartbeatNanos > lateNanos) {
             boolean isRepeated = isLasting || heartbeatNanos - evidenceNanos > 0;
@@ -63,7 +63,7 @@ final class CongestionRule {
     }
 
     /** Records that the kernel has measured a delay, which no pause explains. */
-    synchronized void onDelay(long nowNanos) {
+    public synchronized void onDelay(long nowNanos) {
         onEvidence(true, nowNanos);
     }
 
@@ -76,7 +76,12 @@ final class CongestionRule {
         }
     }
 
-    synchronized boolean isCongested(long nowNanos) {
+    /** Whether there was a heartbeat within the election timeout. */
+    public synchronized boolean hasHeartbeats(long nowNanos) {
+        return nowNanos - heartbeatNanos < timeoutNanos;
+    }
+
+    public synchronized boolean isCongested(long nowNanos) {
         boolean isOnTimeAgain = heartbeatNanos - evidenceNanos > timeoutNanos;
         return nowNanos - dataNanos < pauseNanos
                 && nowNanos - evidenceNanos < memoryNanos
