@@ -312,7 +312,7 @@ class ImportRulesTest {
         assertThat(usersOf(".*\\.schedule(WithFixedDelay|AtFixedRate)|java.util.Timer\\..*"))
                 .containsOnly(
                         "state.apply.HousekeepingThread",
-                        "raft.WatchdogScheduler",
+                        "raft.GroupTimers",
                         "rpc.port.ClientPort",
                         "site.source.SilenceTimeout",
                         "serve.watch.WatchHub");

@@ -14,8 +14,7 @@ import io.lockstep.node.raft.transport.RaftRequestDispatcher;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Starts the pre-vote as soon as the leader has crashed, or has been silent for an election timeout. It is the shell around
  * {@link FailoverRules} and {@link LeaderSilence}, and never touches a term, a real vote or the log.
  *
- * <p>Its own thread and those that handle pre-votes share the rules under this object's monitor. They never wait for JRaft's lock
+ * <p>The failover's thread and those that handle pre-votes share the rules under this object's monitor. They never wait for JRaft's lock
  * while they hold it.
  */
 final class Failover implements AutoCloseable {
@@ -46,7 +45,9 @@ final class Failover implements AutoCloseable {
     private final PeerTransport transport;
     private final FailoverRules rules;
     private final LeaderSilence silence;
-    private final ScheduledThreadPoolExecutor thread;
+    private final ScheduledExecutorService thread;
+    /** Written by the thread that stops JRaft, read by the failover's. */
+    private volatile boolean isClosed;
     private Future<?> nextTurn = CompletableFuture.completedFuture(null);
 
     Failover(GroupContext context, PeerTransport transport, Follower follower) {
@@ -58,11 +59,7 @@ final class Failover implements AutoCloseable {
         this.transport = transport;
         this.rules = new FailoverRules(PeerIds.of(self.address()).toString(), timeoutNanos);
         this.silence = new LeaderSilence(timeoutNanos, System.nanoTime());
-        this.thread = new ScheduledThreadPoolExecutor(
-                1,
-                task -> DaemonThreads.newThread(task, "raft-failover-" + self.idText()),
-                new ThreadPoolExecutor.DiscardPolicy());
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.thread = context.timers().failover();
     }
 
     void start() {
@@ -174,14 +171,17 @@ final class Failover implements AutoCloseable {
 
     private Future<?> runAt(long nanos, Runnable task) {
         return thread.schedule(
-                DaemonThreads.loggingFailure(LOG, "a check of the leader failed", task),
+                DaemonThreads.loggingFailure(LOG, "a check of the leader failed", () -> {
+                    if (!isClosed) {
+                        task.run();
+                    }
+                }),
                 nanos - System.nanoTime(),
                 TimeUnit.NANOSECONDS);
     }
 
-    /** Does not interrupt the thread, which may be writing a vote. */
     @Override
     public void close() {
-        thread.shutdown();
+        isClosed = true;
     }
 }

@@ -15,7 +15,8 @@ record GroupContext(
         RaftMetrics metrics,
         GroupLifecycle lifecycle,
         LeaderAndMembersView view,
-        Executor background) {
+        Executor background,
+        GroupTimers timers) {
     /**
      * Stops this member, and makes every later start fail for the same reason. A restart alone must not undo the
      * decision, because the peer that supplied the evidence may be down by then. Writes a file; any thread may call

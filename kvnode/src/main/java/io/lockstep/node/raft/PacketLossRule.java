@@ -35,9 +35,9 @@ final class PacketLossRule {
         return lostAtNanos.put(memberId, nowNanos) == null;
     }
 
-    void tick(RaftLeadership leadership, long durableTerm, long nowNanos) {
+    void tick(boolean leads, long durableTerm, long nowNanos) {
         lostAtNanos.values().removeIf(atNanos -> nowNanos - atNanos > lifetimeNanos);
-        ledTerm = leadership.self() ? leadership.term() : ledTerm;
+        ledTerm = leads ? durableTerm : ledTerm;
         term = durableTerm;
     }
 

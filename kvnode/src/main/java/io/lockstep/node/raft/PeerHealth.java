@@ -36,19 +36,21 @@ final class PeerHealth {
         return CompletableFuture.completedFuture(selfIsHealthy ? HEALTHY : SLOW);
     }
 
-    /**
-     * Records that this member is healthy. Drops the others' answers, because a healthy member does not refresh them.
-     */
-    void selfIsHealthy() {
-        if (!selfIsHealthy) {
-            selfIsHealthy = true;
-            answers = new ConcurrentHashMap<>();
-        }
+    void setSelfHealthy(boolean isHealthy) {
+        selfIsHealthy = isHealthy;
     }
 
-    /** Records that this member is slow, and asks the others again. Returns those that last reported being healthy. */
-    List<Long> selfIsSlow(List<Long> others) {
-        selfIsHealthy = false;
+    /** Whether that member's latest answer since {@link #forget} was that it is healthy. */
+    boolean isHealthy(long memberId) {
+        return answers.getOrDefault(memberId, false);
+    }
+
+    /** Drops the answers, also those in flight, because nobody refreshes them. */
+    void forget() {
+        answers = new ConcurrentHashMap<>();
+    }
+
+    void ask(List<Long> others) {
         Map<Long, Boolean> latest = answers;
         for (long member : others) {
             if (asked.add(member)) {
@@ -59,8 +61,5 @@ final class PeerHealth {
                 });
             }
         }
-        return others.stream()
-                .filter(member -> latest.getOrDefault(member, false))
-                .toList();
     }
 }

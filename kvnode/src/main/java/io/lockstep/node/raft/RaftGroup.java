@@ -15,7 +15,6 @@ import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -40,6 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
     private static final int MAX_BACKGROUND_TASKS = 1_000;
+    private static final long SAVE_REPORTS_MILLIS = 1_000;
 
     private final RaftConfig config;
     private final StateMachine state;
@@ -51,7 +51,7 @@ public final class RaftGroup implements AutoCloseable {
     private final ReadIndex readIndex;
     private final RaftMembershipAdmin membership;
     private final SnapshotCoordinator snapshots;
-    private final WatchdogScheduler watchdog;
+    private final LeadershipDriver transfers;
     private final BootstrapProtocol bootstrap;
     private final RaftNodeStarter nodeStarter;
     private final BootstrapRunner bootstrapRunner;
@@ -96,7 +96,7 @@ public final class RaftGroup implements AutoCloseable {
         this.life = new GroupLifecycle(config.title(), callbacks.fatal());
         this.bootstrap = openBootstrap(config);
         this.background = newBackground(config);
-        this.context = new GroupContext(config, state, callbacks.metrics(), life, view, background);
+        this.context = new GroupContext(config, state, callbacks.metrics(), life, view, background, GroupTimers.of(config.me()));
         this.rollbackDetector = new DiskRollbackDetector(context, !bootstrap.isDone() && !config.joined());
         this.splitBrainGuard = new SplitBrainGuard(context);
         PeerTransport.Checks checks =
@@ -105,7 +105,7 @@ public final class RaftGroup implements AutoCloseable {
         transport.calls().handle(DiskRollbackDetector.KIND, rollbackDetector::onReport);
         this.membership = new RaftMembershipAdmin(context, transport);
         this.snapshots = new SnapshotCoordinator(context, transport);
-        this.watchdog = new WatchdogScheduler(context, transport, membership, rollbackDetector);
+        this.transfers = new LeadershipDriver(context, transport);
         this.notifier = new CommitIndexNotifier(
                 transport.calls(),
                 view::leadership,
@@ -139,13 +139,25 @@ public final class RaftGroup implements AutoCloseable {
         transport.calls().handle(CommitIndexNotifier.KIND, (from, payload) -> notifier.onNotification(payload));
         transport.calls().handle(ReadIndex.KIND, (from, payload) -> readIndex.answerTerm());
         transport.onRemoved(this::onRemoved);
-        watchdog.start();
+        startTimers();
         if (bootstrap.isDone() || config.joined()) {
             life.start(nodeStarter);
         } else {
             bootstrapRunner.start();
         }
         splitBrainGuard.start();
+    }
+
+    private void startTimers() {
+        transfers.start();
+        ScheduledExecutorService watchdog = context.timers().watchdog();
+        GroupTimers.repeat(watchdog, ProgressMonitor.TICK_MILLIS, "a report of progress failed", () -> rollbackDetector.report(transport));
+        GroupTimers.repeat(watchdog, SAVE_REPORTS_MILLIS, "the others' progress was not saved", rollbackDetector::saveReports);
+        GroupTimers.repeat(
+                watchdog,
+                TimeUnit.SECONDS.toMillis(StartupLogReplay.SYNC_SECONDS),
+                "the log's watermark file was not synced",
+                new StartupLogReplay(context)::syncSoon);
     }
 
     private void onRemoved() {
@@ -376,13 +388,12 @@ public final class RaftGroup implements AutoCloseable {
         return transport.cpu().extensionNanos(view.leadership().leaderId());
     }
 
-    /** Orders other members, by id, from the worst successor of this leader to the best. */
-    public Comparator<Long> fitnessToLead() {
-        return watchdog.successors().byFitness();
+    public LeadershipDriver transfers() {
+        return transfers;
     }
 
     public LatencyMonitor latencies() {
-        return watchdog.latencies();
+        return transfers.latencies();
     }
 
     public SnapshotCoordinator snapshots() {
@@ -446,11 +457,12 @@ public final class RaftGroup implements AutoCloseable {
         if (!life.close()) {
             return;
         }
-        watchdog.close();
         splitBrainGuard.close();
         if (handOver && running != null) {
-            running.handOver(view, transport, watchdog.successors());
+            transfers.handOverBeforeStop(running);
         }
+        context.timers().close();
+        transfers.close();
         bootstrapRunner.close();
         life.stopNode();
         transport.close();

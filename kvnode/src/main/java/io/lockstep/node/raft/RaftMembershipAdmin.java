@@ -68,33 +68,6 @@ public final class RaftMembershipAdmin {
         }
     }
 
-    /**
-     * Asks this member, which must lead, to hand over leadership. Completes when the request is accepted, not when the
-     * other member leads.
-     */
-    public CompletableFuture<Void> transferLeadership(long memberId) {
-        RaftNode node = context.lifecycle().node();
-        PeerMember target = context.view().members().find(memberId).orElse(null);
-        if (target == null) {
-            return CompletableFuture.failedFuture(new KvException.Rejected(KvError.MEMBER_NOT_FOUND));
-        }
-        if (node == null || context.lifecycle().isClosed()) {
-            return CompletableFuture.failedFuture(new KvException.Failed(KvError.NO_LEADER));
-        }
-        return CompletableFuture.runAsync(() -> transfer(node, target), context.background());
-    }
-
-    private static void transfer(RaftNode node, PeerMember target) {
-        if (node.configuration().hasNoVote(target.address())) {
-            throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
-        }
-        Status status = node.jraft().transferLeadershipTo(PeerIds.of(target.address()));
-        if (!status.isOk()) {
-            LOG.warn("leadership was not handed to {}: {}", target.idText(), status);
-            throw new KvException.Failed(KvError.LEADER_CHANGED);
-        }
-    }
-
     /** Whether JRaft holds its lock while it waits for the disk, as it does to write a vote. Takes no lock. */
     public boolean isLockedByDisk() {
         RaftNode node = context.lifecycle().node();

@@ -98,50 +98,6 @@ final class RaftNode {
         return log.durableIndex();
     }
 
-    /**
-     * If this member leads, hands leadership to the best voter, and waits up to an election timeout until it
-     * knows its successor. JRaft ends this leadership as soon as the transfer begins, when the successor may still lack entries.
-     */
-    void handOver(LeaderAndMembersView view, PeerTransport transport, Successors successors) {
-        Set<PeerAddress> voters = jraft.isLeader(false) ? configuration.lookUpVoters() : Set.of();
-        List<Long> voterIds = view.members().members().stream()
-                .filter(member -> voters.contains(member.address()))
-                .map(PeerMember::memberId)
-                .toList();
-        PeerMember transferee = successors.bestOf(voterIds).orElse(null);
-        BooleanSupplier canElect =
-                () -> 2 * (1 + voterIds.stream().filter(transport::isUsable).count()) > voters.size();
-        if (transferee == null || !canElect.getAsBoolean() || !handOverTo(transferee)) {
-            return;
-        }
-        long deadlineNanos = System.nanoTime()
-                + config.electionTimeout().toNanos()
-                + transport.cpu().extensionNanos(transferee.memberId());
-        try {
-            while ((view.leads() || !view.leadership().isKnown())
-                    && transport.isUsable(transferee.memberId())
-                    && canElect.getAsBoolean()
-                    && System.nanoTime() - deadlineNanos < 0) {
-                Thread.sleep(5);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Starts a transfer of leadership; false if JRaft refuses it. */
-    boolean handOverTo(PeerMember transferee) {
-        return jraft.transferLeadershipTo(PeerIds.of(transferee.address())).isOk();
-    }
-
-    /** The voters of the newest configuration in the log, whether or not this member leads. Waits for JRaft's lock. */
-    Set<PeerAddress> newestVoters() {
-        Configuration newest = jraft.getCurrentConf();
-        return newest == null
-                ? Set.of()
-                : newest.getPeers().stream().map(PeerIds::address).collect(Collectors.toSet());
-    }
-
     /** Stops JRaft's node, and waits for it to release its files. */
     void stop() {
         if (stopped) {

@@ -35,7 +35,7 @@ final class ReplicationWatchdog {
     sealed interface Verdict {
         record None() implements Verdict {}
 
-        record HandOver(long stuckMemberId, long toMemberId) implements Verdict {}
+        record HandOver(long stuckMemberId) implements Verdict {}
 
         record Stop(long stuckMemberId) implements Verdict {}
     }
@@ -51,14 +51,14 @@ final class ReplicationWatchdog {
     private Map<Long, Long> lackingSinceNanos = Map.of();
 
     private long checkedNanos;
-    private boolean handedOver;
-    private long handedOverNanos;
+    /** The last check that found no stuck peer. */
+    private long healthyNanos;
 
     ReplicationWatchdog(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /** Looks for a stuck peer and decides what to do. Call it about once a second. */
+    /** Looks for a stuck peer and decides what to do. Call it at least once a second. */
     Verdict check(long nowNanos, boolean leads, long lastLogIndex, List<PeerProgress> peers) {
         // A paused process sends nothing either, so a long gap between checks restarts the timeouts.
         boolean restarts = !led || nowNanos - checkedNanos > timeoutNanos / 3;
@@ -66,7 +66,6 @@ final class ReplicationWatchdog {
         checkedNanos = nowNanos;
         if (restarts || !leads) {
             lackingSinceNanos = Map.of();
-            handedOver = false;
         }
         if (!leads) {
             return NONE;
@@ -75,25 +74,17 @@ final class ReplicationWatchdog {
         Optional<PeerProgress> stuck =
                 peers.stream().filter(peer -> isStuck(peer, nowNanos)).findFirst();
         if (stuck.isEmpty()) {
-            handedOver = false;
+            healthyNanos = nowNanos;
             return NONE;
         }
         return verdictOn(stuck.get().memberId(), nowNanos, peers);
     }
 
     private Verdict verdictOn(long stuckId, long nowNanos, List<PeerProgress> peers) {
-        if (handedOver) {
-            return nowNanos - handedOverNanos > timeoutNanos ? new Verdict.Stop(stuckId) : NONE;
-        }
-        Optional<PeerProgress> transferee = peers.stream()
-                .filter(peer -> peer.votes() && peer.reachable() && !isStuck(peer, nowNanos))
-                .max(Comparator.comparingLong(PeerProgress::matchedIndex));
-        if (transferee.isEmpty()) {
-            return new Verdict.Stop(stuckId);
-        }
-        handedOver = true;
-        handedOverNanos = nowNanos;
-        return new Verdict.HandOver(stuckId, transferee.get().memberId());
+        boolean hasTransferee = peers.stream().anyMatch(peer -> peer.votes() && peer.reachable() && !isStuck(peer, nowNanos));
+        return hasTransferee && nowNanos - healthyNanos <= timeoutNanos
+                ? new Verdict.HandOver(stuckId)
+                : new Verdict.Stop(stuckId);
     }
 
     private Map<Long, Long> lacking(long nowNanos, long lastLogIndex, List<PeerProgress> peers) {
@@ -103,7 +94,7 @@ final class ReplicationWatchdog {
                         PeerProgress::memberId, peer -> lackingSinceNanos.getOrDefault(peer.memberId(), nowNanos)));
     }
 
-    private boolean isStuck(PeerProgress peer, long nowNanos) {
+    boolean isStuck(PeerProgress peer, long nowNanos) {
         Long lacksSinceNanos = lackingSinceNanos.get(peer.memberId());
         return lacksSinceNanos != null
                 && peer.reachable()

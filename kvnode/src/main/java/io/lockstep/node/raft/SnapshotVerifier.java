@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The receiver refuses a damaged snapshot, but would then get the same one again and again. So the leader verifies
  * it too, while it sends. If it is damaged, the leader verifies its state, which shares most files with it. A leader
- * with a damaged state transfers leadership ({@link StallWatchdog}), and one with an intact state saves a new snapshot.
+ * with a damaged state transfers leadership (see the policy of leadership), and one with an intact state saves a new snapshot.
  */
 final class SnapshotVerifier implements VerifyingSnapshotStorage.Contents {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotVerifier.class);

@@ -76,6 +76,14 @@ final class VoterConfiguration {
         }
     }
 
+    /** Returns the newest configuration in the log, whether or not this member leads. Waits for JRaft's lock. */
+    RaftMembers newest() {
+        Configuration newest = jraft.getCurrentConf();
+        return newest == null
+                ? new RaftMembers(Set.of(), Set.of())
+                : new RaftMembers(addresses(newest.getPeers()), addresses(newest.listLearners()));
+    }
+
     private static Set<PeerAddress> addresses(List<PeerId> peers) {
         return peers.stream().map(PeerIds::address).collect(Collectors.toSet());
     }

@@ -8,14 +8,13 @@ import org.junit.jupiter.api.Test;
 
 /** Member 1 leads in term 7. */
 class PacketLossRuleTest {
-    private static final RaftLeadership LEADS = new RaftLeadership(1, 7, true);
     private static final List<Long> OTHERS = List.of(2L, 3L);
 
     private final PacketLossRule rule = new PacketLossRule(Duration.ofNanos(10));
 
     @Test
     void losses_blockCommits_onlyIfTheyLeaveNoMajority() {
-        rule.tick(LEADS, 7, 0);
+        rule.tick(true, 7, 0);
         assertThat(rule.blocksCommits(OTHERS, voter -> false)).isFalse();
         rule.onLoss(2, 0);
         assertThat(rule.blocksCommits(OTHERS, voter -> true)).isFalse();
@@ -27,7 +26,7 @@ class PacketLossRuleTest {
 
     @Test
     void verdict_outlastsTheLeadership_butNotTheTermOrItsEvidence() {
-        rule.tick(LEADS, 7, 0);
+        rule.tick(true, 7, 0);
         OTHERS.forEach(voter -> rule.onLoss(voter, 0));
         assertThat(blocksWithoutLeader(7, 30)).isTrue();
         assertThat(blocksWithoutLeader(7, 31)).isFalse();
@@ -36,7 +35,7 @@ class PacketLossRuleTest {
     }
 
     private boolean blocksWithoutLeader(long term, long nowNanos) {
-        rule.tick(LEADS.lost(), term, nowNanos);
+        rule.tick(false, term, nowNanos);
         return rule.blocksCommits(OTHERS, voter -> true);
     }
 }

@@ -21,10 +21,10 @@ class ReplicationWatchdogTest {
     void peerThatLacksEntriesAndGetsNothing_losesItsLeader() {
         assertThat(check(0, peer(2, 5, 0), peer(3, 10, 0))).isInstanceOf(Verdict.None.class);
         assertThat(check(10, peer(2, 5, 0), peer(3, 10, 9))).isInstanceOf(Verdict.None.class);
-        assertThat(check(11, peer(2, 5, 0), peer(3, 10, 10))).isEqualTo(new Verdict.HandOver(2, 3));
+        assertThat(check(11, peer(2, 5, 0), peer(3, 10, 10))).isEqualTo(new Verdict.HandOver(2));
         // The transfer gets its time, then the node stops.
-        assertThat(check(12, peer(2, 5, 0), peer(3, 10, 11))).isInstanceOf(Verdict.None.class);
-        assertThat(check(22, peer(2, 5, 0), peer(3, 10, 21))).isEqualTo(new Verdict.Stop(2));
+        assertThat(check(20, peer(2, 5, 0), peer(3, 10, 19))).isEqualTo(new Verdict.HandOver(2));
+        assertThat(check(21, peer(2, 5, 0), peer(3, 10, 20))).isEqualTo(new Verdict.Stop(2));
     }
 
     @Test
@@ -74,7 +74,7 @@ class ReplicationWatchdogTest {
     private Verdict check(long atSecond, PeerProgress... peers) {
         Verdict last = new Verdict.None();
         while (second < atSecond) {
-            assertThat(last).isInstanceOf(Verdict.None.class);
+            assertThat(last).isNotInstanceOf(Verdict.Stop.class);
             second++;
             last = watchdog.check(START + second * SECOND, true, 10, List.of(peers));
         }

@@ -120,7 +120,7 @@ class StalledMemberTest {
         // Its log is complete, so it would win the election that a transfer starts.
         until(() -> stuck.group.status().lastLogIndex() == heir.group.status().lastLogIndex());
         int before = heir.events.size();
-        heir.group.membership().transferLeadership(stuck.id()).get(1, TimeUnit.MINUTES);
+        heir.group.transfers().transferForOperator(stuck.id()).get(1, TimeUnit.MINUTES);
         until(() -> heir.events.size() > before);
         until(() -> others(stuck).stream().anyMatch(member -> member.leaderTerm > 0));
         assertThat(List.copyOf(heir.events).subList(before, heir.events.size()))

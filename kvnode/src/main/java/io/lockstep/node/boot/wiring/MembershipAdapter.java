@@ -134,12 +134,12 @@ final class MembershipAdapter implements MembershipChangeSupport, MembershipReco
 
     @Override
     public Comparator<Long> fitnessToLead() {
-        return group.fitnessToLead();
+        return group.transfers().fitnessToLead();
     }
 
     @Override
     public CompletableFuture<?> handOver(long toMemberId) {
-        return group.membership().transferLeadership(toMemberId);
+        return group.transfers().transferForRemoval(toMemberId);
     }
 
     @Override

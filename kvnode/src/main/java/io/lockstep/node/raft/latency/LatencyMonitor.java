@@ -81,6 +81,8 @@ public final class LatencyMonitor {
     private long roundLogBytes;
     private long roundIndex;
     private long sampledIndex;
+    private Optional<SlowLeaderRule.Handover> handover = Optional.empty();
+    private long judgedTerm;
 
     public LatencyMonitor(RaftConfig config, PeerMessenger messenger, CpuPressure cpu, Executor logWriter) {
         this.cpu = cpu;
@@ -120,25 +122,34 @@ public final class LatencyMonitor {
         }
     }
 
-    /** Returns the member to which this leader should hand over now, if any. */
-    public Optional<Long> tick(Supplier<LocalState> state) {
+    /** Returns the voter that would be a much faster leader in this term, if the last round has found one. */
+    public Optional<Long> fasterVoter(long term) {
+        return term == judgedTerm && !pinRequested.get() ? handover.map(SlowLeaderRule.Handover::memberId) : Optional.empty();
+    }
+
+    /** Records that leadership goes to the {@link #fasterVoter}. */
+    public void onHandover() {
+        rule.onHandover(judgedTerm, System.nanoTime());
+        handover.ifPresent(log::onHandover);
+    }
+
+    public void tick(Supplier<LocalState> state) {
         long nowNanos = System.nanoTime();
         if (nowNanos - roundNanos < ROUND_NANOS || !answers.stream().allMatch(CompletableFuture::isDone)) {
-            return Optional.empty();
+            return;
         }
         LocalState local = state.get();
         samples.add(endRound(local, nowNanos));
         slowParts = samples.slowParts();
         log.onRound(slowParts, nowNanos);
-        Optional<SlowLeaderRule.Handover> handover = judge(local, nowNanos);
-        handover.ifPresent(log::onHandover);
+        handover = judge(local, nowNanos);
+        judgedTerm = local.leadership().term();
         if (rule.isPinned(local.leadership())
                 && slowParts.stream()
                         .anyMatch(part -> part.memberId() == config.me().memberId())) {
             log.onPinned(local.leadership().term());
         }
         beginRound(local, nowNanos);
-        return handover.map(SlowLeaderRule.Handover::memberId);
     }
 
     private Optional<SlowLeaderRule.Handover> judge(LocalState local, long nowNanos) {

@@ -38,8 +38,6 @@ final class SlowLeaderRule {
 
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(3);
 
-    /** A transfer that fails blocks writes for an election timeout. */
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** How long after an operator's request this member may win the election. */
     private static final long PIN_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -72,29 +70,29 @@ final class SlowLeaderRule {
         return attempt != null && nowNanos - attempt.atNanos() < PAUSE_NANOS;
     }
 
-    /** Call it after each round. */
+    /** Records that this leader has acted on a result of {@link #judge}. */
+    void onHandover(long term, long nowNanos) {
+        attempt = new Attempt(term, nowNanos);
+    }
+
+    /** Call it after each round. The policy of leadership decides how often a failed transfer is repeated. */
     Optional<Handover> judge(RaftLeadership leadership, int voters, long nowNanos) {
         if (leadership.self() && pinRequestNanos != null && nowNanos - pinRequestNanos < PIN_NANOS) {
             pinnedTerm = leadership.term();
             pinRequestNanos = null;
         }
         Optional<Handover> best =
-                mayMove(leadership, nowNanos) ? fastest(leadership.leaderId(), voters) : Optional.empty();
+                mayMove(leadership) ? fastest(leadership.leaderId(), voters) : Optional.empty();
         slowRounds = best.isPresent() ? slowRounds + 1 : 0;
-        if (slowRounds < CONFIRMING_ROUNDS) {
-            return Optional.empty();
-        }
-        attempt = new Attempt(leadership.term(), nowNanos);
-        return best;
+        return slowRounds < CONFIRMING_ROUNDS ? Optional.empty() : best;
     }
 
-    private boolean mayMove(RaftLeadership leadership, long nowNanos) {
+    private boolean mayMove(RaftLeadership leadership) {
         if (!leadership.self() || isPinned(leadership)) {
             return false;
         }
         return (attempt != null && attempt.term() == leadership.term())
-                ? nowNanos - attempt.atNanos() >= RETRY_NANOS
-                : samples.typical().values().stream().noneMatch(LatencyReport::getHasHandedOver);
+                || samples.typical().values().stream().noneMatch(LatencyReport::getHasHandedOver);
     }
 
     private Optional<Handover> fastest(long self, int voters) {

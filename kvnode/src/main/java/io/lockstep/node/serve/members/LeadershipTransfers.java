@@ -30,8 +30,8 @@ public final class LeadershipTransfers {
             group.latencies().pinLeader(target);
             return CompletableFuture.completedFuture(null);
         }
-        return group.membership()
-                .transferLeadership(target)
+        return group.transfers()
+                .transferForOperator(target)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(badTarget(failure)))
                 .thenRun(() -> group.latencies().pinLeader(target))
                 .thenCompose(accepted -> await(target, deadlineNanos));

@@ -84,6 +84,7 @@ final class SimulatedLatencies {
                 .judge(new RaftLeadership(leader, term, member == leader), rules.size(), nanos())
                 .ifPresent(handover -> {
                     handoverSeconds.add(second);
+                    rules.get(member).onHandover(term, nanos());
                     if (!transfersFail) {
                         leader = (int) handover.memberId();
                         term++;

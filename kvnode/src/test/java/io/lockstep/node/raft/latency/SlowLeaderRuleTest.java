@@ -167,10 +167,10 @@ class SlowLeaderRuleTest {
     }
 
     @Test
-    void transfer_thatFails_isRetriedAfterHalfAMinute() {
+    void transfer_thatFails_isStillWanted() {
         cluster.transfersFail = true;
         cluster.slowDisk(0, 300);
-        assertThat(cluster.run(60).handoverSeconds).containsExactly(6, 39);
+        assertThat(cluster.run(60).handoverSeconds).startsWith(6, 7).contains(59);
     }
 
     @Test
