@@ -85,7 +85,7 @@ final class LeadershipObserver {
                 lossyLinks.add(id);
             }
             if (!member.equals(context.config().me()) && known.has(member.address())) {
-                peers.add(new Peer(progress(id, known.voters().contains(member.address())), fitness(id), health.isHealthy(id)));
+                peers.add(new Peer(progress(id, known.voters().contains(member.address())), fitness(id), health.of(id), latencies.linksOf(id)));
             }
         }
         boolean votes = known.voters().contains(context.config().me().address());
@@ -95,7 +95,7 @@ final class LeadershipObserver {
 
     /** Tells the others whether this member is healthy, and asks them what the next observation needs. */
     void exchangeReports(RaftNode node, Decision decision) {
-        health.setSelfHealthy(decision.isHealthy());
+        health.setOwn(decision.health());
         if (decision.asksHealth()) {
             health.ask(otherVoters());
         } else {
@@ -105,7 +105,7 @@ final class LeadershipObserver {
                 node.log(),
                 context.view().leadership(),
                 otherVoters(),
-                decision.isHealthy() && node.durableIndex() - context.state().appliedIndex() <= MAX_UNAPPLIED_TO_LEAD,
+                decision.health() == Observation.Health.HEALTHY && node.durableIndex() - context.state().appliedIndex() <= MAX_UNAPPLIED_TO_LEAD,
                 transport.transferNanos()));
     }
 

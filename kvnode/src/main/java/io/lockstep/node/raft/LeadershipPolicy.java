@@ -1,5 +1,8 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.node.raft.Observation.Health;
+import io.lockstep.node.raft.ReplicationWatchdog.PeerProgress;
+import java.util.HashMap;
 import io.lockstep.node.raft.Observation.Peer;
 import io.lockstep.node.raft.Observation.Role;
 import io.lockstep.node.raft.ProgressMonitor.Level;
@@ -63,7 +66,7 @@ final class LeadershipPolicy {
     record Transfer(long target, Reason reason) {}
 
     /**
-     * @param isHealthy what this member reports to the others
+     * @param health what this member reports to the others
      * @param asksHealth whether the next observations need the others' reports
      * @param newLosses the members whose links are newly known to lose large packets
      */
@@ -72,11 +75,14 @@ final class LeadershipPolicy {
             Verdict stall,
             boolean fallsSilent,
             ReplicationWatchdog.Verdict replication,
-            boolean isHealthy,
+            Health health,
             boolean asksHealth,
             List<Long> newLosses) {}
 
     private static final long MIN_REPLICATION_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** The reports of the others may name a member for this long after its death. */
+    private static final long STALE_LINKS_NANOS = Duration.ofSeconds(7).toNanos();
 
     private final long timeoutNanos;
     private final PacketLossRule packetLoss;
@@ -87,6 +93,8 @@ final class LeadershipPolicy {
     private long contentNanos;
 
     private @Nullable Long transferNanos;
+    /** For each voter that this member does not reach, since when. */
+    private Map<Long, Long> lostAtNanos = Map.of();
 
     LeadershipPolicy(RaftConfig.Timing timing, long nowNanos) {
         this.timeoutNanos = timing.electionTimeout().toNanos();
@@ -101,27 +109,48 @@ final class LeadershipPolicy {
         packetLoss.tick(leads, self.term(), nowNanos);
         List<Long> newLosses =
                 seen.lossyLinks().stream().filter(id -> packetLoss.onLoss(id, nowNanos)).toList();
-        Map<Work, Level> levels = levels(seen);
-        int healthyVoters = (int) seen.otherVoters().stream().filter(Peer::isHealthy).count();
-        stall = StallRules.judge(stall, levels, new Voters(seen.voters(), healthyVoters));
+        List<Peer> voters = seen.otherVoters();
+        Map<Work, Level> levels = levels(seen, voters);
+        stall = StallRules.judge(stall, levels, new Voters(voters.size() + (self.votes() ? 1 : 0), countHealthy(voters, nowNanos)));
         contentNanos = stall.handsOver() ? contentNanos : nowNanos;
-        ReplicationWatchdog.Verdict replication = watchdog.check(
-                nowNanos, leads, self.lastIndex(), seen.peers().stream().map(Peer::progress).toList());
+        List<PeerProgress> followers = leads ? seen.peers().stream().map(Peer::progress).toList() : List.of();
+        ReplicationWatchdog.Verdict replication = watchdog.check(nowNanos, leads, self.lastIndex(), followers);
 
         Set<Reason> reasons = reasons(seen, replication);
-        boolean isHealthy = !self.isDamaged() && levels.values().stream().allMatch(Level.HEALTHY::equals);
+        Health working = self.isDamaged() ? Health.DAMAGED : Health.HEALTHY;
+        Health health = levels.values().stream().allMatch(Level.HEALTHY::equals) ? working : Health.UNFIT;
         return new Decision(
                 self.role() == Role.LEADS ? startTransfer(reasons, seen, nowNanos) : null,
                 stall,
                 stall.abstains() && nowNanos - contentNanos > timeoutNanos,
                 replication,
-                isHealthy,
-                !isHealthy || !reasons.isEmpty(),
+                health,
+                health != Health.HEALTHY || !reasons.isEmpty(),
                 newLosses);
     }
 
-    private Map<Work, Level> levels(Observation seen) {
-        List<Long> voters = seen.otherVoters().stream().map(Peer::id).toList();
+    /**
+     * Counts the voters that could elect another leader. A voter behind a broken link can't report its health. It counts if a healthy one still reaches it, because otherwise a stalled
+     * leader would keep those two from electing one of themselves.
+     */
+    private int countHealthy(List<Peer> voters, long nowNanos) {
+        Map<Long, Long> stillLost = new HashMap<>();
+        int count = 0;
+        for (Peer voter : voters) {
+            long lostNanos = lostAtNanos.getOrDefault(voter.id(), nowNanos);
+            if (!voter.progress().reachable()) {
+                stillLost.put(voter.id(), lostNanos);
+            }
+            boolean isReachedByOthers = nowNanos - lostNanos > STALE_LINKS_NANOS
+                    && voters.stream().anyMatch(other -> other.isHealthy() && other.links().contains(voter.id()));
+            count += voter.health() != Health.UNFIT || isReachedByOthers ? 1 : 0;
+        }
+        lostAtNanos = stillLost;
+        return count;
+    }
+
+    private Map<Work, Level> levels(Observation seen, List<Peer> otherVoters) {
+        List<Long> voters = otherVoters.stream().map(Peer::id).toList();
         Map<Work, Level> levels = new EnumMap<>(Work.class);
         levels.putAll(seen.self().levels());
         levels.put(Work.REPLICATION, packetLoss.blocksCommits(voters, seen::reaches) ? Level.OVERDUE : Level.HEALTHY);

@@ -26,8 +26,24 @@ record Observation(Self self, List<Peer> peers, Set<Long> lossyLinks, Map<Reason
     /** @param levels the progress of this member's own work */
     record Self(Role role, long term, boolean votes, long lastIndex, boolean isDamaged, Map<Work, Level> levels) {}
 
-    /** @param isHealthy it has just said so, which it is asked only while the last decision says to ask */
-    record Peer(PeerProgress progress, Fitness fitness, boolean isHealthy) {
+    /** What a member reports about itself. */
+    enum Health {
+        /** Its work is slow, or it has not answered. */
+        UNFIT,
+        /** It counts towards a majority, but should not lead. */
+        DAMAGED,
+        HEALTHY
+    }
+
+    /**
+     * @param health what it has just reported; it is asked only while the last decision says to ask
+     * @param links the voters that it reaches, according to the last round of latencies
+     */
+    record Peer(PeerProgress progress, Fitness fitness, Health health, Set<Long> links) {
+        boolean isHealthy() {
+            return health == Health.HEALTHY;
+        }
+
         long id() {
             return progress.memberId();
         }

@@ -1,5 +1,9 @@
 package io.lockstep.node.raft;
 
+import java.util.Objects;
+import io.lockstep.node.raft.Observation.Health;
+import com.google.common.collect.ImmutableBiMap;
+import com.google.common.collect.BiMap;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
@@ -12,8 +16,11 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PeerHealth {
     static final String KIND = "pace";
 
-    private static final ByteString HEALTHY = ByteString.EMPTY;
-    private static final ByteString SLOW = ByteString.copyFromUtf8("slow");
+    /** Releases before 0.8.0 take any text for "slow". */
+    private static final BiMap<Health, ByteString> PAYLOADS = ImmutableBiMap.of(
+            Health.HEALTHY, ByteString.EMPTY,
+            Health.DAMAGED, ByteString.copyFromUtf8("damaged"),
+            Health.UNFIT, ByteString.copyFromUtf8("slow"));
 
     private final PeerMessenger messenger;
     private final Duration timeout;
@@ -22,10 +29,10 @@ final class PeerHealth {
     private final Set<Long> asked = ConcurrentHashMap.newKeySet();
 
     /** The latest answers, by member id. Written by event loops; read and replaced by the watchdog. */
-    private Map<Long, Boolean> answers = new ConcurrentHashMap<>();
+    private Map<Long, Health> answers = new ConcurrentHashMap<>();
 
     /** Written by the watchdog, read by event loops. */
-    private volatile boolean selfIsHealthy;
+    private volatile Health own = Health.UNFIT;
 
     PeerHealth(PeerMessenger messenger, Duration timeout) {
         this.messenger = messenger;
@@ -33,16 +40,16 @@ final class PeerHealth {
     }
 
     CompletableFuture<ByteString> answer() {
-        return CompletableFuture.completedFuture(selfIsHealthy ? HEALTHY : SLOW);
+        return CompletableFuture.completedFuture(Objects.requireNonNull(PAYLOADS.get(own)));
     }
 
-    void setSelfHealthy(boolean isHealthy) {
-        selfIsHealthy = isHealthy;
+    void setOwn(Health health) {
+        own = health;
     }
 
-    /** Whether that member's latest answer since {@link #forget} was that it is healthy. */
-    boolean isHealthy(long memberId) {
-        return answers.getOrDefault(memberId, false);
+    /** Returns that member's latest answer since {@link #forget}. */
+    Health of(long memberId) {
+        return answers.getOrDefault(memberId, Health.UNFIT);
     }
 
     /** Drops the answers, also those in flight, because nobody refreshes them. */
@@ -51,12 +58,13 @@ final class PeerHealth {
     }
 
     void ask(List<Long> others) {
-        Map<Long, Boolean> latest = answers;
+        Map<Long, Health> latest = answers;
         for (long member : others) {
             if (asked.add(member)) {
                 messenger.call(member, KIND, ByteString.EMPTY, timeout).whenComplete((answer, failure) -> {
                     // A release before 0.3.0 has no handler. It responds, so it counts as healthy.
-                    latest.put(member, failure == null ? answer.equals(HEALTHY) : PeerMessenger.lacksHandler(failure));
+                    Health assumed = failure != null && PeerMessenger.lacksHandler(failure) ? Health.HEALTHY : Health.UNFIT;
+                    latest.put(member, failure == null ? PAYLOADS.inverse().getOrDefault(answer, assumed) : assumed);
                     asked.remove(member);
                 });
             }

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.latency;
 
+import java.util.Set;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.raft.PeerMessenger;
@@ -111,6 +112,11 @@ public final class LatencyMonitor {
     /** Whether a voter reported in the last round that it is healthy and up to date. Any thread. */
     public boolean canLead(long memberId) {
         return LatencySamples.reportOf(memberId, newestReports).getCanLead();
+    }
+
+    /** The voters that a voter reached, according to the last round. Any thread. */
+    public Set<Long> linksOf(long memberId) {
+        return LatencySamples.reportOf(memberId, newestReports).getLinksMap().keySet();
     }
 
     /** Notifies a member that an operator wants it to lead, so that it keeps that term even if it is slow. Any thread. */
