@@ -198,6 +198,7 @@ public final class Settings {
             ValueKind.time(),
             "2h",
             "How long a client's connection may be idle before the node pings it; 10s at least.",
+            BOUNDED,
             NANOS);
 
     static final Setting<Duration> GRPC_KEEPALIVE_TIMEOUT = add(
@@ -205,6 +206,7 @@ public final class Settings {
             ValueKind.time(),
             "20s",
             "How long a client may take to answer that ping before its connection is closed.",
+            BOUNDED,
             NANOS);
 
     public static final Setting<Long> SNAPSHOT_COUNT = add(

@@ -135,10 +135,10 @@ final class SettingsDifferentialTest {
         }
     }
 
-    /** The page is on the third port if a setting has moved it there. */
+    /** The page is on the third port if a setting has moved it there. A server with a quota of one byte runs, but may be full. */
     private static boolean isHealthy(List<Integer> ports) {
         return Stream.of(ports.get(0), ports.get(2))
-                .map(port -> HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health"))
+                .map(port -> HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health?exclude=NOSPACE"))
                         .timeout(Duration.ofSeconds(3))
                         .build())
                 .anyMatch(request -> HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding())
