@@ -7,7 +7,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -158,13 +157,8 @@ class ImportRulesTest {
     }
 
     @Test
-    void subpackages_haveNoCycles_exceptWithinRaft() {
-        DescribedPredicate<JavaClass> ofRaft = resideInAPackage(BASE + ".raft..");
-        slices().matching(BASE + ".(**)")
-                .should()
-                .beFreeOfCycles()
-                .ignoreDependency(ofRaft, ofRaft)
-                .check(classes);
+    void subpackages_haveNoCycles() {
+        slices().matching(BASE + ".(**)").should().beFreeOfCycles().check(classes);
     }
 
     @Test
@@ -210,7 +204,7 @@ class ImportRulesTest {
                 .that()
                 .resideInAPackage(BASE + ".raft..")
                 .and()
-                .doNotHaveFullyQualifiedName(BASE + ".raft.JRaftInternals")
+                .doNotHaveFullyQualifiedName(BASE + ".raft.jraft.JRaftInternals")
                 .and()
                 .haveNameNotMatching(".*ProfilerSignalGuard.*") // reflects on the JDK, not on JRaft
                 .should()
@@ -296,7 +290,7 @@ class ImportRulesTest {
                 .isSubsetOf(
                         "datadir.identity.SingleMemberRebootstrap",
                         "boot.ports.NodeTls",
-                        "raft.SplitBrainGuard",
+                        "raft.bootstrap.SplitBrainGuard",
                         "serve.read.ClockSource");
         assertThat(usersOf(".*MaintenanceClock.SYSTEM"))
                 .containsOnly(
@@ -312,7 +306,7 @@ class ImportRulesTest {
         assertThat(usersOf(".*\\.schedule(WithFixedDelay|AtFixedRate)|java.util.Timer\\..*"))
                 .containsOnly(
                         "state.apply.HousekeepingThread",
-                        "raft.GroupTimers",
+                        "raft.lifecycle.GroupTimers",
                         "rpc.port.ClientPort",
                         "site.source.SilenceTimeout",
                         "serve.watch.WatchHub");

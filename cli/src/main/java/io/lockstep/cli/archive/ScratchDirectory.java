@@ -3,7 +3,7 @@ package io.lockstep.cli.archive;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.node.raft.DataDirIdentity;
+import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;

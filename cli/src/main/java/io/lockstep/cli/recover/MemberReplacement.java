@@ -15,7 +15,7 @@ import io.lockstep.node.datadir.identity.RejoinMarkerFile;
 import io.lockstep.node.datadir.recover.ClusterRecovery;
 import io.lockstep.node.datadir.recover.LocalMemberDirectory;
 import io.lockstep.node.datadir.recover.ReplacedMemberDirectory;
-import io.lockstep.node.raft.DataDirIdentity;
+import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.text.ShellQuoting;
 import java.io.IOException;

@@ -8,7 +8,7 @@ package io.lockstep.node.raft;
 public final class DiskLostException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    DiskLostException() {
+    public DiskLostException() {
         super("this node asks to be replaced", null, false, false);
     }
 }

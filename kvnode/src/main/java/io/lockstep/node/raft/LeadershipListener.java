@@ -19,7 +19,7 @@ public interface LeadershipListener {
     default void onMembersChanged() {}
 
     /**
-     * This member has stalled or recovered. {@link RaftGroup#leadership} may have changed with that, because a member
+     * This member has stalled or recovered. {@code RaftGroup.leadership} may have changed with that, because a member
      * that abstains knows no leader. Called by the watchdog.
      *
      * @param trouble why this member can't do its work; empty if it can

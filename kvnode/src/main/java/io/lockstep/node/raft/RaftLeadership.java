@@ -12,7 +12,7 @@ public record RaftLeadership(long leaderId, long term, boolean self) {
         return leaderId != 0;
     }
 
-    RaftLeadership lost() {
+    public RaftLeadership lost() {
         return new RaftLeadership(0, term, false);
     }
 }

@@ -20,6 +20,11 @@ public record RaftLimits(
         long truncationLagEntries,
         long truncationLagBytes,
         int maxPendingCalls) {
+    /** The limit on the bytes of entries in one AppendEntries request. The last entry may exceed it by any amount. */
+    public static final int MAX_BODY_BYTES = 1 << 20;
+
+    public static final int SNAPSHOT_CHUNK_BYTES = 1 << 20;
+
     public static final RaftLimits DEFAULTS =
             new RaftLimits(16 << 20, 64L << 20, 256L << 20, 500_000, 10_000, 128L << 20, 4_096);
 

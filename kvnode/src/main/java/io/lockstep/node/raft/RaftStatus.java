@@ -20,7 +20,7 @@ public record RaftStatus(
         LEADER,
         STOPPED;
 
-        static Role of(State state) {
+        public static Role of(State state) {
             return switch (state) {
                 case STATE_LEADER, STATE_TRANSFERRING -> LEADER;
                 case STATE_CANDIDATE -> CANDIDATE;

@@ -1,6 +1,6 @@
 /**
- * Raft consensus: the group, its transport, its log, membership changes and snapshots. Only this package and its
- * subpackages import JRaft. Other packages use {@link io.lockstep.node.raft.RaftGroup}, from any thread.
+ * The types that Raft consensus shares with the other packages: its settings, members and callbacks. The subpackages do the work,
+ * and they alone import JRaft. Other packages begin at raft.group.RaftGroup.
  */
 @NullMarked
 package io.lockstep.node.raft;

@@ -87,7 +87,7 @@ class LogFilterInstallerTest {
     void filter_realFaultsAndTheApplicationsLines_pass() {
         LogFilterInstaller.install();
 
-        logback.getLogger("io.lockstep.node.raft.GroupLifecycle").error("n1 stops: the disk is full");
+        logback.getLogger("io.lockstep.node.raft.lifecycle.GroupLifecycle").error("n1 stops: the disk is full");
         logback.getLogger("io.lockstep.node.serve.upkeep.SpaceGuard").warn("little space");
         logback.getLogger(JRAFT + ".core.NodeImpl").error("Node {} initLogStorage failed.", "n1");
         logback.getLogger("shop.Shop").info("Fail to connect to the bank");

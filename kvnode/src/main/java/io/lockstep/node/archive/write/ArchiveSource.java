@@ -4,7 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.base.clock.Deadlines;
 import io.lockstep.node.base.clock.MaintenanceClock;
-import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.serve.read.ReadBarrier;
 import io.lockstep.node.state.apply.LogEntryDecoder;

@@ -4,7 +4,7 @@ import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.raft.DataDirIdentity;
+import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.state.apply.OfflineStateSummary;
 import io.lockstep.proto.log.MemberRecord;

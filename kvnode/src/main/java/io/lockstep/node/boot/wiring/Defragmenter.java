@@ -2,7 +2,7 @@ package io.lockstep.node.boot.wiring;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.raft.SnapshotCoordinator;
+import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
 import io.lockstep.node.state.apply.ReplicatedState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

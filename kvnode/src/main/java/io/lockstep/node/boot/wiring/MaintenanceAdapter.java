@@ -2,7 +2,7 @@ package io.lockstep.node.boot.wiring;
 
 import io.lockstep.api.StatusResponse;
 import io.lockstep.node.archive.write.Archiver;
-import io.lockstep.node.raft.BackgroundLogMigrator;
+import io.lockstep.node.raft.group.BackgroundLogMigrator;
 import io.lockstep.node.rpc.BackupChunkSource;
 import io.lockstep.node.rpc.MemberMaintenance;
 import io.lockstep.node.serve.members.LeadershipTransfers;

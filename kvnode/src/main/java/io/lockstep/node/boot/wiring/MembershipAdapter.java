@@ -8,7 +8,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.MemberChange;
 import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.RaftMembers;
 import io.lockstep.node.rpc.CallbackMetrics;

@@ -3,7 +3,7 @@ package io.lockstep.node.boot.wiring;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmType;
 import io.lockstep.node.base.version.EtcdApiVersion;
-import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.raft.RaftStatus;
 import io.lockstep.node.raft.latency.SlowPart;
 import io.lockstep.node.rpc.NodeStatus;

@@ -7,7 +7,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.ProposalListener;
-import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.serve.propose.ReplicatedLog;

@@ -11,7 +11,7 @@ import io.lockstep.node.datadir.identity.BootstrapMarkerFile;
 import io.lockstep.node.datadir.identity.NodeIdentity;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.RaftCallbacks;
-import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.rpc.SharedPrefixWaiters;
 import io.lockstep.node.rpc.kv.SiteFencedSubmitter;

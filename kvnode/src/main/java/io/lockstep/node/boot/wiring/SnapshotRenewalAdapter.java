@@ -1,6 +1,6 @@
 package io.lockstep.node.boot.wiring;
 
-import io.lockstep.node.raft.SnapshotCoordinator;
+import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
 import io.lockstep.node.serve.upkeep.EarlySnapshotTrigger;
 import io.lockstep.node.state.apply.ReplicatedState;
 import java.util.LongSummaryStatistics;

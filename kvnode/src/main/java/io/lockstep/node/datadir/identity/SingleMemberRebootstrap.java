@@ -7,7 +7,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.datadir.directory.DataDirectory;
 import io.lockstep.node.datadir.directory.OfflineMemberState;
-import io.lockstep.node.raft.DataDirIdentity;
+import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftStartException;

@@ -8,7 +8,7 @@ import io.lockstep.node.datadir.backup.ReadProgressListener;
 import io.lockstep.node.datadir.directory.NativeLibraries;
 import io.lockstep.node.datadir.directory.OfflineMemberState;
 import io.lockstep.node.datadir.identity.FirstStartIdentity;
-import io.lockstep.node.raft.DataDirIdentity;
+import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.node.state.apply.SiteRestoreRules;
 import io.lockstep.node.state.apply.StateOpenException;
 import io.lockstep.node.state.apply.StateRestorer;

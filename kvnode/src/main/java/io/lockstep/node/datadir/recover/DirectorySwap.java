@@ -6,7 +6,7 @@ import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.layout.DataDirState;
 import io.lockstep.node.datadir.directory.DataDirectory;
 import io.lockstep.node.datadir.identity.RestoreMarkerFile;
-import io.lockstep.node.raft.DataDirIdentity;
+import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.state.apply.StateRestorer;
 import io.lockstep.proto.file.DurableFiles;

@@ -2,7 +2,7 @@ package io.lockstep.node.datadir.recover;
 
 import io.lockstep.node.datadir.directory.DataDirectory;
 import io.lockstep.node.datadir.identity.RejoinMarkerFile;
-import io.lockstep.node.raft.DataDirIdentity;
+import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.node.raft.RaftStartException;
 import java.io.IOException;
 import java.nio.file.Path;

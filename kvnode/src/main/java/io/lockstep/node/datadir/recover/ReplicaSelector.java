@@ -1,7 +1,7 @@
 package io.lockstep.node.datadir.recover;
 
 import io.lockstep.node.config.HostPort;
-import io.lockstep.node.raft.BootHistory;
+import io.lockstep.node.raft.bootstrap.BootHistory;
 import io.lockstep.proto.backup.CopyReport;
 import io.lockstep.proto.backup.CopyReport.Kind;
 import io.lockstep.proto.backup.FormerMember;

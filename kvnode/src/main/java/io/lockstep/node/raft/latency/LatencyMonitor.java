@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.latency;
 
+import io.lockstep.node.raft.timing.CpuPressure;
 import java.util.Set;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.latency;
 
+import io.lockstep.node.raft.timing.CpuPressure;
 import io.lockstep.proto.peer.LatencyReport;
 import io.lockstep.proto.peer.LinkLatency;
 import java.util.ArrayDeque;

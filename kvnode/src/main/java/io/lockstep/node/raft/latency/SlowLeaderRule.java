@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.latency;
 
+import io.lockstep.node.raft.timing.CpuPressure;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.proto.peer.LatencyReport;
 import java.util.ArrayList;

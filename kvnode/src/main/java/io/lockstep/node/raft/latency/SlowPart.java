@@ -1,5 +1,7 @@
 package io.lockstep.node.raft.latency;
 
+import io.lockstep.node.raft.timing.CpuPressure;
+import io.lockstep.node.raft.timing.LostTime;
 import io.lockstep.proto.peer.LatencyReport;
 import io.lockstep.proto.peer.LinkLatency;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.lockstep.node.raft.log;
 
+import java.util.function.Function;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
-import io.lockstep.node.raft.StepTracker;
-import io.lockstep.node.raft.snapshot.VerifyingSnapshotStorage;
+import io.lockstep.node.raft.timing.StepTracker;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -23,9 +23,8 @@ public final class GuardedStorageFactory extends DefaultJRaftServiceFactory {
     public record Owner(BooleanSupplier isRunning, Consumer<String> onBroken) {}
 
     private final GuardedLogStorage log;
-    private final long stateAppliedIndex;
     private final Owner owner;
-    private final VerifyingSnapshotStorage.Contents snapshots;
+    private final Function<NodeOptions, SnapshotStorage> snapshots;
     private final VoteWriteListener voteListener;
     private final StepTracker voteWrites = new StepTracker();
     /** Written by the thread that starts JRaft, read by any thread that needs the term. */
@@ -33,14 +32,12 @@ public final class GuardedStorageFactory extends DefaultJRaftServiceFactory {
 
     public GuardedStorageFactory(
             GuardedLogStorage log,
-            long stateAppliedIndex,
             Owner owner,
-            VerifyingSnapshotStorage.Contents snapshots,
+            Function<NodeOptions, SnapshotStorage> snapshots,
             VoteWriteListener voteListener) {
         this.voteListener = voteListener;
         this.snapshots = snapshots;
         this.log = log;
-        this.stateAppliedIndex = stateAppliedIndex;
         this.owner = owner;
     }
 
@@ -69,10 +66,6 @@ public final class GuardedStorageFactory extends DefaultJRaftServiceFactory {
 
     @Override
     public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-        return new VerifyingSnapshotStorage(
-                Path.of(options.getSnapshotUri()),
-                options.getRaftOptions(),
-                newest -> log.metaOf(stateAppliedIndex, newest),
-                snapshots);
+        return snapshots.apply(options);
     }
 }

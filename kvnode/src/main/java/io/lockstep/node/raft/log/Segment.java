@@ -1,8 +1,8 @@
 package io.lockstep.node.raft.log;
 
+import java.security.SecureRandom;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import io.lockstep.node.raft.DataDirIdentity;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -67,7 +67,7 @@ final class Segment {
         byte[] bytes = new byte[HEADER_BYTES];
         ByteBuffer header = ByteBuffer.wrap(bytes)
                 .putInt(FORMAT)
-                .putInt((int) DataDirIdentity.newNonce())
+                .putInt(new SecureRandom().nextInt())
                 .putLong(number)
                 .putLong(firstIndex)
                 .putLong(previousConfiguration);

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.snapshot;
 
+import io.lockstep.node.raft.RaftLimits;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * file counts before its checksum is verified, so a crash may leave anything behind.
  */
 public final class SnapshotDownload {
-    public static final int CHUNK_BYTES = 1 << 20;
+    static final int CHUNK_BYTES = RaftLimits.SNAPSHOT_CHUNK_BYTES;
 
     /** Enough for 50 MiB/s at a round trip of 150 ms. Both members may hold this many chunks in memory. */
     static final int MAX_CHUNKS_IN_FLIGHT = 8;

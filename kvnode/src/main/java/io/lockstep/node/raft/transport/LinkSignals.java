@@ -1,6 +1,6 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.raft.latency.CpuPressure;
+import io.lockstep.node.raft.timing.CpuPressure;
 import io.lockstep.node.raft.timing.Timeouts;
 import java.util.List;
 import java.util.function.LongFunction;

@@ -12,7 +12,7 @@ import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.raft.latency.CpuPressure;
+import io.lockstep.node.raft.timing.CpuPressure;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import io.lockstep.proto.peer.Lane;

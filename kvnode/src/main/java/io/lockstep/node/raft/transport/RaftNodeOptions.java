@@ -1,13 +1,12 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.raft.timing.Timeouts;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import java.util.concurrent.TimeUnit;
 
 /**
  * JRaft's node options plus the transport, because JRaft's global RPC client factory is given only the options.
  *
- * <p>JRaft reads two timeouts from here whenever it judges a silence, and gets those of {@link Timeouts}.
+ * <p>JRaft reads two timeouts from here whenever it judges a silence, and gets those of {@code Timeouts}.
  */
 public final class RaftNodeOptions extends NodeOptions {
     private final PeerTransport transport;

@@ -2,7 +2,7 @@ package io.lockstep.node.serve.members;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.group.RaftGroup;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

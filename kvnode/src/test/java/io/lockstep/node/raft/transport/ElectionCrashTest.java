@@ -17,7 +17,7 @@ import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.RaftCallbacks;
 import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.raft.RaftLimits;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.StateMachine;

@@ -1,0 +1,94 @@
+package io.lockstep.node.raft.bootstrap;
+
+import io.lockstep.proto.peer.Progress;
+import io.lockstep.proto.peer.RunRecord;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The latest boots of a member. They prove that its disk was rolled back, or belongs to another history. This class has
+ * no clock or I/O.
+ *
+ * <p><b>Problem.</b> An older copy of a data directory is consistent in itself, but lacks votes and entries that the
+ * others rely on. And two restores of one file have the same ids, terms and indexes, but different entries.
+ *
+ * <p><b>Rule.</b> At each boot, the member generates a random boot id. It stores the id with the term and the last
+ * index that it finds on disk. While it runs, it reports its boot id, its term and its applied index to the others,
+ * which store the newest report. When two members connect, each checks what the other remembers of it. Its disk must
+ * know that boot id, and must have had that term and that entry when that boot ended.
+ *
+ * <p><b>Why a healthy disk always passes.</b> A member reports only what is durable. Its term never decreases, and an
+ * applied entry is committed, so no leader removes it. The check uses what the next boot found, so catching up hides no
+ * loss. A boot is reported only once the member can have voted or stored an entry in it. So a clone that runs at
+ * another address, where no member reaches it, leaves no boot id that the original lacks.
+ *
+ * <p>In {@link Progress}, a boot's number is called "run", and its id "mark".
+ *
+ * @param starts what the disk held at each of the latest boots, oldest first
+ */
+public record BootHistory(List<Progress> starts) {
+    /** The number of boots kept. If a peer remembers an older boot than these, its report proves nothing. */
+    static final int MAX_BOOTS = 100;
+
+    /** Returns this history with one more boot. */
+    BootHistory begin(long bootId, long term, long index) {
+        Progress start = Progress.newBuilder()
+                .setRun(starts.isEmpty() ? 1 : newest().getRun() + 1)
+                .setMark(bootId)
+                .setTerm(term)
+                .setIndex(index)
+                .build();
+        return new BootHistory(Stream.concat(starts.stream(), Stream.of(start))
+                .skip(Math.max(0, starts.size() + 1 - MAX_BOOTS))
+                .toList());
+    }
+
+    Progress newest() {
+        return starts.get(starts.size() - 1);
+    }
+
+    /**
+     * Describes what this disk lacks, compared with the progress that a peer remembers; empty if it lacks nothing.
+     *
+     * @param now the progress of the current boot, which is the newest
+     */
+    String lacks(Progress remembered, Progress now) {
+        long position = remembered.getRun() - starts.get(0).getRun();
+        if (position < 0) {
+            return "";
+        }
+        if (position >= starts.size() || starts.get((int) position).getMark() != remembered.getMark()) {
+            return "the member's start number " + remembered.getRun();
+        }
+        Progress end = position + 1 < starts.size() ? starts.get((int) position + 1) : now;
+        if (end.getIndex() < remembered.getIndex()) {
+            return "entries " + (end.getIndex() + 1) + " to " + remembered.getIndex();
+        }
+        return end.getTerm() < remembered.getTerm() ? "term " + remembered.getTerm() : "";
+    }
+
+    /**
+     * Like {@link #lacks}, for a stopped member whose log ends at this index. Its newest term is not checked.
+     *
+     * @return empty also if the member has recorded no boots, because it ran an older release
+     */
+    public static String stoppedLacks(RunRecord own, long lastIndex, Progress remembered) {
+        Progress now = Progress.newBuilder()
+                .setTerm(Long.MAX_VALUE)
+                .setIndex(lastIndex)
+                .build();
+        return own.getStartsCount() == 0 ? "" : new BootHistory(own.getStartsList()).lacks(remembered, now);
+    }
+
+    /** One of two members that have compared their boot histories. */
+    record Side(boolean lacks, boolean hasLeader) {
+        /**
+         * Whether this member must stop. One stray member must never stop a working cluster, so if only one of the two
+         * has a leader, the other one stops. Otherwise the member whose disk lacks something stops. If both lack
+         * something, their histories have diverged, and they stay disconnected until one of them has a leader.
+         */
+        boolean yieldsTo(Side other) {
+            return hasLeader == other.hasLeader ? lacks && !other.lacks : other.hasLeader && (lacks || other.lacks);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.lockstep.node.raft.bootstrap;
+
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.PeerTls;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.raft.transport.JoinClient;
+import io.lockstep.proto.peer.FoundingRecord;
+import io.lockstep.proto.peer.JoinReply;
+import io.lockstep.proto.peer.JoinRequest;
+import io.lockstep.proto.peer.Standing;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * Asks other members about the state of their cluster, before this node takes part in it. A probe is a join request
+ * without an address, so members of every release answer it and change nothing. All members are asked at once, and the
+ * methods block until the last one has answered or timed out.
+ */
+public record ClusterProber(List<PeerAddress> members, Optional<PeerTls> tls) {
+    public ClusterProber {
+        members = List.copyOf(members);
+    }
+
+    /** Returns whether any member reports that the cluster was bootstrapped without this data directory. */
+    public boolean runsWithout(Path directory) throws IOException, RaftStartException {
+        // An older member treats the probe as a join request, and gives a final refusal if its cluster is running.
+        return ask(directory).stream().anyMatch(reply -> reply.getRunning() || !reply.getTryAgain());
+    }
+
+    List<JoinReply> ask(Path directory) throws IOException, RaftStartException {
+        long nonce = BootstrapProtocol.stored(directory)
+                .map(FoundingRecord::getNonce)
+                .orElse(0L);
+        return ask(
+                JoinRequest.newBuilder().setProbe(true).setFoundingNonce(nonce).build());
+    }
+
+    /** Returns the members that take part in this cluster, with or without a majority. Older releases don't say. */
+    public Map<PeerAddress, Standing> running(long clusterId) {
+        List<JoinReply> replies = ask(JoinRequest.newBuilder().setProbe(true).build());
+        Map<PeerAddress, Standing> running = new LinkedHashMap<>();
+        for (int i = 0; i < members.size(); i++) {
+            if (replies.get(i).getStanding().getClusterId() == clusterId) {
+                running.put(members.get(i), replies.get(i).getStanding());
+            }
+        }
+        return running;
+    }
+
+    /**
+     * Returns a member that is in contact with a majority of this cluster. Only such a member gives a final refusal.
+     */
+    public Optional<PeerAddress> withMajority(long clusterId) {
+        List<JoinReply> replies = ask(JoinRequest.getDefaultInstance());
+        return IntStream.range(0, members.size())
+                .filter(i -> !replies.get(i).getTryAgain())
+                // An older member does not name its cluster.
+                .filter(i -> replies.get(i).getClusterId() == clusterId
+                        || replies.get(i).getClusterId() == 0)
+                .mapToObj(members::get)
+                .findFirst();
+    }
+
+    private List<JoinReply> ask(JoinRequest request) {
+        List<CompletableFuture<JoinReply>> replies = members.stream()
+                .map(member -> CompletableFuture.supplyAsync(
+                        () -> JoinClient.ask(member, tls.orElse(null), request, JoinProcedure.CALL_TIMEOUT),
+                        task -> DaemonThreads.newThread(task, "raft-probe").start()))
+                .toList();
+        return replies.stream().map(CompletableFuture::join).toList();
+    }
+}

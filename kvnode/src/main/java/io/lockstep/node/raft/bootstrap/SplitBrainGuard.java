@@ -1,0 +1,99 @@
+package io.lockstep.node.raft.bootstrap;
+
+import io.lockstep.node.raft.lifecycle.GroupContext;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.proto.peer.Standing;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/**
+ * Ends the split brain that arises when two members of one cluster each force a new cluster. It stops one of them.
+ *
+ * <p><b>Problem.</b> A member probes the others before it forces a new cluster. But it can't see one that is down, or
+ * that is forcing one at the same moment. Both clusters then accept writes under one cluster id, and neither contacts
+ * the other.
+ *
+ * <p><b>Rule.</b> As long as a forced member is alone, it keeps probing the addresses of its former peers. It stops
+ * permanently if it finds another forced member that has run for longer, or whose cluster has grown.
+ */
+public final class SplitBrainGuard implements AutoCloseable {
+
+    private static final long MIN_PAUSE_MILLIS = 1_000;
+    private static final long MAX_PAUSE_MILLIS = 60_000;
+
+    private final GroupContext context;
+    private final List<PeerAddress> former;
+    private final long sinceMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    private final Thread thread = DaemonThreads.newThread(this::watch, "raft-twins");
+
+    public SplitBrainGuard(GroupContext context) throws RaftStartException {
+        this.context = context;
+        Path file = DataDirEntry.FORMER.in(context.config().directory());
+        try {
+            this.former = !Files.exists(file)
+                    ? List.of()
+                    : Files.readAllLines(file).stream()
+                            .map(line -> PeerAddress.parse(line, 0))
+                            .toList();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new RaftStartException(file + " can't be read: delete it", e);
+        }
+    }
+
+    public void start() {
+        if (!former.isEmpty()) {
+            thread.start();
+        }
+    }
+
+    /** What this member answers to a probe. */
+    public Standing standing() {
+        return Standing.newBuilder()
+                .setClusterId(context.config().cluster().id())
+                .setMemberId(context.config().me().memberId())
+                .setAppliedIndex(context.state().appliedIndex())
+                .setForcedSinceMicros(former.isEmpty() ? 0 : isAlone() ? sinceMicros : 1)
+                .build();
+    }
+
+    private boolean isAlone() {
+        return context.view().members().members().size() == 1;
+    }
+
+    private void watch() {
+        ClusterProber prober = new ClusterProber(former, context.config().port().tls());
+        try {
+            for (long pause = MIN_PAUSE_MILLIS;
+                    isAlone() && context.lifecycle().isOpen();
+                    pause = Math.min(MAX_PAUSE_MILLIS, pause + pause / 10)) {
+                prober.running(context.config().cluster().id()).forEach(this::compare);
+                Thread.sleep(pause);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void compare(PeerAddress address, Standing other) {
+        // A former member stops by itself, even if it has once forced the cluster that this one continues.
+        boolean isCompeting = other.getForcedSinceMicros() > 0
+                && !context.view().members().removed().contains(other.getMemberId());
+        if (isCompeting && other.getForcedSinceMicros() < standing().getForcedSinceMicros()) {
+            PermanentStop.stop(context, context.config().title() + " and the member at " + address.hostPort()
+                    + " have both forced a new cluster (split brain). The other member keeps running: move this data"
+                    + " directory away, and add this member to the other's cluster");
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,115 @@
+package io.lockstep.node.raft.jraft;
+
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.util.CRC64;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.lang.ref.WeakReference;
+import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JRaft's options, with a faster way to compute the same checksums of log entries.
+ *
+ * <p>JRaft computes a CRC-64 byte by byte, once on the leader and twice on each follower. With large values that costs
+ * a quarter of all CPU time. JRaft has no setting for another implementation. But it keeps an instance for each thread,
+ * and calls {@link #isEnableLogEntryChecksum} on that thread before each use. So that method installs ours.
+ *
+ * <p>A follower verifies each entry that arrives, and then computes the same checksum again to append it. So the
+ * checksums of the last large arrays are cached. That is safe because nothing changes the data of an entry.
+ */
+class FastChecksumRaftOptions extends RaftOptions {
+    private static final ThreadLocal<CRC64> OF_JRAFT = JRaftInternals.get().checksums();
+
+    @Override
+    public boolean isEnableLogEntryChecksum() {
+        if (!(OF_JRAFT.get() instanceof Sliced)) {
+            OF_JRAFT.set(new Sliced());
+        }
+        return super.isEnableLogEntryChecksum();
+    }
+
+    /** CRC-64/ECMA-182 in steps of 16 bytes, whose table lookups do not depend on each other. */
+    private static final class Sliced extends CRC64 {
+        private static final long POLYNOMIAL = 0x42F0E1EBA9EA3693L;
+        private static final int STEP = 16;
+        private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+        /** At {@code 256 * n + b}: the checksum of the byte b, followed by n zero bytes. */
+        private static final long[] TABLE = new long[STEP * 256];
+
+        static {
+            for (int at = 0; at < TABLE.length; at++) {
+                long sum = at < 256 ? (long) at << 56 : TABLE[at - 256];
+                for (int bit = 0; bit < Byte.SIZE; bit++) {
+                    sum = (sum << 1) ^ (sum < 0 ? POLYNOMIAL : 0);
+                }
+                TABLE[at] = sum;
+            }
+        }
+
+        private static final int REMEMBERED_FROM_BYTES = 4 << 10;
+
+        /** The array is held weakly, because an idle thread must not keep it in memory. */
+        private record Known(WeakReference<byte[]> bytes, int offset, int length, long sum) {}
+
+        private final @Nullable Known[] known = new Known[16];
+        private int oldest;
+        private long value;
+
+        @Override
+        public void update(byte next) {
+            value = TABLE[((int) (value >>> 56) ^ next) & 0xFF] ^ (value << 8);
+        }
+
+        @Override
+        public void update(byte[] bytes, int offset, int length) {
+            if (value != 0 || length < REMEMBERED_FROM_BYTES) {
+                compute(bytes, offset, length);
+                return;
+            }
+            for (Known one : known) {
+                if (one != null && one.bytes.refersTo(bytes) && one.offset == offset && one.length == length) {
+                    value = one.sum;
+                    return;
+                }
+            }
+            compute(bytes, offset, length);
+            known[oldest] = new Known(new WeakReference<>(bytes), offset, length, value);
+            oldest = (oldest + 1) % known.length;
+        }
+
+        private void compute(byte[] bytes, int offset, int length) {
+            int at = offset;
+            long sum = value;
+            for (; at <= offset + length - STEP; at += STEP) {
+                sum = of(sum ^ (long) WORDS.get(bytes, at), 8 * 256) ^ of((long) WORDS.get(bytes, at + 8), 0);
+            }
+            value = sum;
+            for (; at < offset + length; at++) {
+                update(bytes[at]);
+            }
+        }
+
+        private static long of(long word, int table) {
+            return ofHalf((int) word, table) ^ ofHalf((int) (word >>> 32), table + 4 * 256);
+        }
+
+        private static long ofHalf(int half, int table) {
+            return TABLE[table + (half & 0xFF)]
+                    ^ TABLE[table + 256 + (half >>> 8 & 0xFF)]
+                    ^ TABLE[table + 512 + (half >>> 16 & 0xFF)]
+                    ^ TABLE[table + 768 + (half >>> 24)];
+        }
+
+        @Override
+        public long getValue() {
+            return value;
+        }
+
+        @Override
+        public void reset() {
+            value = 0;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.lockstep.node.raft.jraft;
+
+import io.lockstep.node.raft.timing.StepTracker;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * Lets event loops use JRaft's lock without waiting for the disk. JRaft holds the lock while it syncs a term or a vote,
+ * which takes as long as the disk does. So a caller tries to lock with a short timeout, repeatedly, and gives up once
+ * such a write has begun. The lock is reentrant: while the caller holds it, its calls to JRaft do not wait.
+ */
+final class JRaftLock {
+    private static final long TURN_MILLIS = 5;
+
+    private final Lock lock;
+    private final StepTracker voteWrites;
+
+    JRaftLock(NodeImpl jraft, StepTracker voteWrites) {
+        this.voteWrites = voteWrites;
+        this.lock = JRaftInternals.get().writeLock(jraft);
+    }
+
+    /** Runs the call under the lock. Returns false without running it if that would mean waiting for the disk. */
+    boolean tryRun(Runnable call) {
+        do {
+            if (StepTracker.isBusy(voteWrites.stepCounter())) {
+                return false;
+            }
+        } while (!Uninterruptibles.tryLockUninterruptibly(lock, TURN_MILLIS, TimeUnit.MILLISECONDS));
+        try {
+            call.run();
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

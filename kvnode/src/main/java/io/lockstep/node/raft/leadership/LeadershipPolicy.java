@@ -1,0 +1,206 @@
+package io.lockstep.node.raft.leadership;
+
+import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.leadership.Observation.Health;
+import io.lockstep.node.raft.leadership.ReplicationWatchdog.PeerProgress;
+import java.util.HashMap;
+import io.lockstep.node.raft.leadership.Observation.Peer;
+import io.lockstep.node.raft.leadership.Observation.Role;
+import io.lockstep.node.raft.timing.ProgressMonitor.Level;
+import io.lockstep.node.raft.leadership.StallRules.Verdict;
+import io.lockstep.node.raft.leadership.StallRules.Voters;
+import io.lockstep.node.raft.leadership.StallRules.Work;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this member gives up leadership, and to whom. Every transfer comes from here.
+ *
+ * <p><b>Rule.</b> The first {@link Reason} that applies, is due and has a target starts a transfer. Only one is in flight at a time. If a
+ * rule of this member wants it, the target is the {@link Fitness fittest} voter that has just reported being healthy. Without such a
+ * voter, the leader stays.
+ *
+ * <p>A transfer can fail, and JRaft refuses it while a configuration waits to be applied, as after each election. So a stalled member
+ * whose healthy peers are a majority also <i>abstains</i>: it asks for no votes, and one election timeout later it <i>falls silent</i>,
+ * which makes the others elect a leader.
+ *
+ * <p>This class has no clock, threads or I/O. {@link LeadershipDriver} calls it, and {@code LeadershipSimulationTest} checks it under
+ * pairs of faults.
+ */
+final class LeadershipPolicy {
+    /** Why leadership moves, in order of precedence. */
+    enum Reason {
+        /** A wish: this member stops. Any reachable voter is better than none, if a majority can still elect it. */
+        STOP(0),
+        /** A wish: this member is being removed. */
+        REMOVAL(0),
+        /** Its work is overdue ({@link StallRules}), or its links lose large packets ({@link PacketLossRule}). */
+        STALL(3),
+        /** It still votes and serves what it can read, but nobody could catch up from its snapshot. */
+        DAMAGE(3),
+        /** A wish: an operator has named a voter, which need not be healthy. */
+        OPERATOR(0),
+        /** JRaft sends nothing to a peer that lacks entries ({@link ReplicationWatchdog}). */
+        LOST_REPLICATOR(3),
+        /** Its work proceeds, but keeps taking too long ({@link StallRules}). */
+        LAGGING(3),
+        /** A wish: by the measured latencies, a certain voter would commit much faster. */
+        SLOW(30);
+
+        /** How many election timeouts must have passed since any transfer. One that fails blocks writes for one timeout. */
+        private final int retryTimeouts;
+
+        Reason(int retryTimeouts) {
+            this.retryTimeouts = retryTimeouts;
+        }
+    }
+
+    record Transfer(long target, Reason reason) {}
+
+    /**
+     * @param health what this member reports to the others
+     * @param asksHealth whether the next observations need the others' reports
+     * @param newLosses the members whose links are newly known to lose large packets
+     */
+    record Decision(
+            @Nullable Transfer transfer,
+            Verdict stall,
+            boolean fallsSilent,
+            ReplicationWatchdog.Verdict replication,
+            Health health,
+            boolean asksHealth,
+            List<Long> newLosses) {}
+
+    private static final long MIN_REPLICATION_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** The reports of the others may name a member for this long after its death. */
+    private static final long STALE_LINKS_NANOS = Duration.ofSeconds(7).toNanos();
+
+    private final long timeoutNanos;
+    private final PacketLossRule packetLoss;
+    private final ReplicationWatchdog watchdog;
+
+    private Verdict stall = Verdict.HEALTHY;
+    /** The last time at which no stall called for a transfer. */
+    private long contentNanos;
+
+    private @Nullable Long transferNanos;
+    /** For each voter that this member does not reach, since when. */
+    private Map<Long, Long> lostAtNanos = Map.of();
+
+    LeadershipPolicy(RaftConfig.Timing timing, long nowNanos) {
+        this.timeoutNanos = timing.electionTimeout().toNanos();
+        this.packetLoss = new PacketLossRule(timing.deadPeerTimeout());
+        this.watchdog = new ReplicationWatchdog(Math.max(MIN_REPLICATION_TIMEOUT_NANOS, 5 * timeoutNanos));
+        this.contentNanos = nowNanos;
+    }
+
+    Decision tick(Observation seen, long nowNanos) {
+        Observation.Self self = seen.self();
+        boolean leads = self.role() != Role.FOLLOWS;
+        packetLoss.tick(leads, self.term(), nowNanos);
+        List<Long> newLosses =
+                seen.lossyLinks().stream().filter(id -> packetLoss.onLoss(id, nowNanos)).toList();
+        List<Peer> voters = seen.otherVoters();
+        Map<Work, Level> levels = levels(seen, voters);
+        stall = StallRules.judge(stall, levels, new Voters(voters.size() + (self.votes() ? 1 : 0), countHealthy(voters, nowNanos)));
+        contentNanos = stall.handsOver() ? contentNanos : nowNanos;
+        List<PeerProgress> followers = leads ? seen.peers().stream().map(Peer::progress).toList() : List.of();
+        ReplicationWatchdog.Verdict replication = watchdog.check(nowNanos, leads, self.lastIndex(), followers);
+
+        Set<Reason> reasons = reasons(seen, replication);
+        Health working = self.isDamaged() ? Health.DAMAGED : Health.HEALTHY;
+        Health health = levels.values().stream().allMatch(Level.HEALTHY::equals) ? working : Health.UNFIT;
+        return new Decision(
+                self.role() == Role.LEADS ? startTransfer(reasons, seen, nowNanos) : null,
+                stall,
+                stall.abstains() && nowNanos - contentNanos > timeoutNanos,
+                replication,
+                health,
+                health != Health.HEALTHY || !reasons.isEmpty(),
+                newLosses);
+    }
+
+    /**
+     * Counts the voters that could elect another leader. A voter behind a broken link can't report its health. It counts if a healthy one still reaches it, because otherwise a stalled
+     * leader would keep those two from electing one of themselves.
+     */
+    private int countHealthy(List<Peer> voters, long nowNanos) {
+        Map<Long, Long> stillLost = new HashMap<>();
+        int count = 0;
+        for (Peer voter : voters) {
+            long lostNanos = lostAtNanos.getOrDefault(voter.id(), nowNanos);
+            if (!voter.progress().reachable()) {
+                stillLost.put(voter.id(), lostNanos);
+            }
+            boolean isReachedByOthers = nowNanos - lostNanos > STALE_LINKS_NANOS
+                    && voters.stream().anyMatch(other -> other.isHealthy() && other.links().contains(voter.id()));
+            count += voter.health() != Health.UNFIT || isReachedByOthers ? 1 : 0;
+        }
+        lostAtNanos = stillLost;
+        return count;
+    }
+
+    private Map<Work, Level> levels(Observation seen, List<Peer> otherVoters) {
+        List<Long> voters = otherVoters.stream().map(Peer::id).toList();
+        Map<Work, Level> levels = new EnumMap<>(Work.class);
+        levels.putAll(seen.self().levels());
+        levels.put(Work.REPLICATION, packetLoss.blocksCommits(voters, seen::reaches) ? Level.OVERDUE : Level.HEALTHY);
+        return levels;
+    }
+
+    private Set<Reason> reasons(Observation seen, ReplicationWatchdog.Verdict replication) {
+        Set<Reason> reasons = EnumSet.noneOf(Reason.class);
+        reasons.addAll(seen.wishes().keySet());
+        if (stall.handsOver()) {
+            reasons.add(stall.isStalled() ? Reason.STALL : Reason.LAGGING);
+        }
+        if (seen.self().isDamaged()) {
+            reasons.add(Reason.DAMAGE);
+        }
+        if (replication instanceof ReplicationWatchdog.Verdict.HandOver) {
+            reasons.add(Reason.LOST_REPLICATOR);
+        }
+        return reasons;
+    }
+
+    private @Nullable Transfer startTransfer(Set<Reason> reasons, Observation seen, long nowNanos) {
+        for (Reason reason : reasons) {
+            boolean isDue = transferNanos == null || nowNanos - transferNanos >= reason.retryTimeouts * timeoutNanos;
+            Optional<Long> target = isDue ? target(reason, seen, nowNanos) : Optional.empty();
+            if (target.isPresent()) {
+                transferNanos = nowNanos;
+                return new Transfer(target.get(), reason);
+            }
+        }
+        return null;
+    }
+
+    private Optional<Long> target(Reason reason, Observation seen, long nowNanos) {
+        long wished = seen.wishes().getOrDefault(reason, 0L);
+        Predicate<Peer> isFit = peer -> peer.isHealthy() && !watchdog.isStuck(peer.progress(), nowNanos);
+        return switch (reason) {
+            case REMOVAL, OPERATOR -> Optional.of(wished);
+            case STOP -> fittest(seen, peer -> seen.reachesMajority());
+            case STALL, DAMAGE, LOST_REPLICATOR, LAGGING -> fittest(seen, isFit);
+            case SLOW -> fittest(seen, isFit.and(peer -> peer.id() == wished));
+        };
+    }
+
+    private static Optional<Long> fittest(Observation seen, Predicate<Peer> isEligible) {
+        Stream<Peer> reachable = seen.otherVoters().stream().filter(peer -> peer.progress().reachable());
+        return reachable
+                .filter(isEligible)
+                .max(Comparator.comparing(Peer::fitness, Fitness.ORDER))
+                .map(Peer::id);
+    }
+}

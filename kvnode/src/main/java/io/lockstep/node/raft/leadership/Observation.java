@@ -1,0 +1,68 @@
+package io.lockstep.node.raft.leadership;
+
+import io.lockstep.node.raft.leadership.LeadershipPolicy.Reason;
+import io.lockstep.node.raft.timing.ProgressMonitor.Level;
+import io.lockstep.node.raft.leadership.ReplicationWatchdog.PeerProgress;
+import io.lockstep.node.raft.leadership.StallRules.Work;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * All that the {@link LeadershipPolicy} knows at one moment.
+ *
+ * @param peers the other voters and learners
+ * @param lossyLinks the members whose links have lost large packets since the last observation
+ * @param wishes the reasons that come from outside the policy, each with the member that should lead: see {@link Reason}
+ */
+record Observation(Self self, List<Peer> peers, Set<Long> lossyLinks, Map<Reason, Long> wishes) {
+    /** JRaft's state. A candidate counts as a follower. */
+    enum Role {
+        FOLLOWS,
+        LEADS,
+        TRANSFERS
+    }
+
+    /** @param levels the progress of this member's own work */
+    record Self(Role role, long term, boolean votes, long lastIndex, boolean isDamaged, Map<Work, Level> levels) {}
+
+    /** What a member reports about itself. */
+    enum Health {
+        /** Its work is slow, or it has not answered. */
+        UNFIT,
+        /** It counts towards a majority, but should not lead. */
+        DAMAGED,
+        HEALTHY
+    }
+
+    /**
+     * @param health what it has just reported; it is asked only while the last decision says to ask
+     * @param links the voters that it reaches, according to the last round of latencies
+     */
+    record Peer(PeerProgress progress, Fitness fitness, Health health, Set<Long> links) {
+        boolean isHealthy() {
+            return health == Health.HEALTHY;
+        }
+
+        long id() {
+            return progress.memberId();
+        }
+    }
+
+    List<Peer> otherVoters() {
+        return peers.stream().filter(peer -> peer.progress().votes()).toList();
+    }
+
+    int voters() {
+        return otherVoters().size() + (self.votes() ? 1 : 0);
+    }
+
+    boolean reaches(long memberId) {
+        return peers.stream().anyMatch(peer -> peer.id() == memberId && peer.progress().reachable());
+    }
+
+    boolean reachesMajority() {
+        long reached = otherVoters().stream().filter(peer -> peer.progress().reachable()).count();
+        return 2 * (reached + 1) > voters();
+    }
+}

@@ -1,0 +1,74 @@
+package io.lockstep.node.raft.leadership;
+
+import io.lockstep.node.raft.PeerMessenger;
+import java.util.Objects;
+import io.lockstep.node.raft.leadership.Observation.Health;
+import com.google.common.collect.ImmutableBiMap;
+import com.google.common.collect.BiMap;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Asks other members whether they are healthy, which means that their work progresses. Also answers that question. */
+final class PeerHealth {
+    static final String KIND = "pace";
+
+    /** Releases before 0.8.0 take any text for "slow". */
+    private static final BiMap<Health, ByteString> PAYLOADS = ImmutableBiMap.of(
+            Health.HEALTHY, ByteString.EMPTY,
+            Health.DAMAGED, ByteString.copyFromUtf8("damaged"),
+            Health.UNFIT, ByteString.copyFromUtf8("slow"));
+
+    private final PeerMessenger messenger;
+    private final Duration timeout;
+
+    /** The members with a question in flight. Added by the watchdog, removed by event loops. */
+    private final Set<Long> asked = ConcurrentHashMap.newKeySet();
+
+    /** The latest answers, by member id. Written by event loops; read and replaced by the watchdog. */
+    private Map<Long, Health> answers = new ConcurrentHashMap<>();
+
+    /** Written by the watchdog, read by event loops. */
+    private volatile Health own = Health.UNFIT;
+
+    PeerHealth(PeerMessenger messenger, Duration timeout) {
+        this.messenger = messenger;
+        this.timeout = timeout;
+    }
+
+    CompletableFuture<ByteString> answer() {
+        return CompletableFuture.completedFuture(Objects.requireNonNull(PAYLOADS.get(own)));
+    }
+
+    void setOwn(Health health) {
+        own = health;
+    }
+
+    /** Returns that member's latest answer since {@link #forget}. */
+    Health of(long memberId) {
+        return answers.getOrDefault(memberId, Health.UNFIT);
+    }
+
+    /** Drops the answers, also those in flight, because nobody refreshes them. */
+    void forget() {
+        answers = new ConcurrentHashMap<>();
+    }
+
+    void ask(List<Long> others) {
+        Map<Long, Health> latest = answers;
+        for (long member : others) {
+            if (asked.add(member)) {
+                messenger.call(member, KIND, ByteString.EMPTY, timeout).whenComplete((answer, failure) -> {
+                    // A release before 0.3.0 has no handler. It responds, so it counts as healthy.
+                    Health assumed = failure != null && PeerMessenger.lacksHandler(failure) ? Health.HEALTHY : Health.UNFIT;
+                    latest.put(member, failure == null ? PAYLOADS.inverse().getOrDefault(answer, assumed) : assumed);
+                    asked.remove(member);
+                });
+            }
+        }
+    }
+}

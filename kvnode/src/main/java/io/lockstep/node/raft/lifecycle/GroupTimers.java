@@ -1,0 +1,43 @@
+package io.lockstep.node.raft.lifecycle;
+
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.base.loops.DaemonThreads;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The group's two timer threads. Tasks that arrive after {@link #close} are dropped.
+ *
+ * @param watchdog never waits for JRaft's lock, which is held while a vote is written, nor for a disk
+ * @param failover may wait for that lock
+ */
+public record GroupTimers(ScheduledExecutorService watchdog, ScheduledExecutorService failover) implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupTimers.class);
+
+    public static GroupTimers of(PeerMember self) {
+        return new GroupTimers(newTimer("raft-stalls-" + self.idText()), newTimer("raft-failover-" + self.idText()));
+    }
+
+    private static ScheduledExecutorService newTimer(String name) {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+                1, task -> DaemonThreads.newThread(task, name), new ThreadPoolExecutor.DiscardPolicy());
+        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return timer;
+    }
+
+    /** @param failure the line that is logged if the task throws; it is repeated all the same */
+    public static void repeat(ScheduledExecutorService timer, long millis, String failure, Runnable task) {
+        timer.scheduleWithFixedDelay(DaemonThreads.loggingFailure(LOG, failure, task), 0, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Does not interrupt the failover's thread, which may be writing a vote. */
+    @Override
+    public void close() {
+        watchdog.shutdownNow();
+        failover.shutdown();
+    }
+}

@@ -1,0 +1,30 @@
+package io.lockstep.node.raft.timing;
+
+import java.lang.management.ManagementFactory;
+
+/** Tells a step that has much to compute from one that is stuck. One thread uses an instance, once in each tick. */
+public final class LongStepDetector {
+    /** A thread counts as computing if it uses at least this much CPU time in a tick. With less, it is only polling. */
+    private static final long COMPUTING_NANOS = 1_000_000;
+
+    private final StepTracker steps;
+    private long lastCounter;
+    private long cpuNanos;
+
+    public LongStepDetector(StepTracker steps) {
+        this.steps = steps;
+    }
+
+    /** Returns whether the step of the last tick still runs and uses the CPU. Without a CPU clock, running is enough. */
+    public boolean tick() {
+        long counter = steps.stepCounter();
+        boolean lasts = counter == lastCounter && StepTracker.isBusy(counter);
+        lastCounter = counter;
+        if (!lasts) {
+            return false;
+        }
+        long before = cpuNanos;
+        cpuNanos = ManagementFactory.getThreadMXBean().getThreadCpuTime(steps.threadId());
+        return cpuNanos < 0 || cpuNanos - before >= COMPUTING_NANOS;
+    }
+}
