@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.intake;
 
+import java.util.function.BooleanSupplier;
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -43,8 +44,11 @@ public final class CallAdmissionChecks {
 
     private final NodeStatus status;
     private final long clusterId;
+    private final BooleanSupplier isElectionOverdue;
 
-    public CallAdmissionChecks(NodeStatus status, long clusterId) {
+    /** @param isElectionOverdue see {@link OpenStreamTracker#isElectionOverdue} */
+    public CallAdmissionChecks(NodeStatus status, long clusterId, BooleanSupplier isElectionOverdue) {
+        this.isElectionOverdue = isElectionOverdue;
         this.status = status;
         this.clusterId = clusterId;
     }
@@ -63,7 +67,9 @@ public final class CallAdmissionChecks {
                                 .maxStalenessMillis())) {
             throw new KvException.Failed(learnerRefusal(metadata));
         }
-        check(metadata, call, false);
+        readMetadata(metadata, call);
+        // Our own client sends the header to be refused at once, and then tries another member.
+        requireLeaderIfAsked(metadata, firstOf(metadata, CLIENT_API_VERSION) != null);
     }
 
     /**
@@ -75,7 +81,10 @@ public final class CallAdmissionChecks {
             throw new KvException.Failed(refusal);
         }
         call.setLearnerRefusal(refusal);
-        check(metadata, call, StreamCall.renewsLeases(fullMethodName));
+        readMetadata(metadata, call);
+        if (!(StreamCall.renewsLeases(fullMethodName) && status.hearsLeader())) {
+            requireLeaderIfAsked(metadata, true);
+        }
     }
 
     /** Checks the request of a RangeStream. A learner accepts it if it would accept the same request as a Range. */
@@ -98,7 +107,7 @@ public final class CallAdmissionChecks {
         return "true".equals(firstOf(metadata, HAS_LEADER));
     }
 
-    private void check(Metadata metadata, RpcCall call, boolean renewsLeases) {
+    private void readMetadata(Metadata metadata, RpcCall call) {
         call.setConsistency(ConsistencyHeaders.of(metadata, clusterId, status.site()));
         call.setPage(PageHeader.isIn(metadata));
         call.setRequestId(metadata.get(REQUEST_ID));
@@ -109,7 +118,14 @@ public final class CallAdmissionChecks {
         if (version != null && version.indexOf(REPLACEMENT) >= 0) {
             throw new KvException.Rejected(KvError.INVALID_CLIENT_API_VERSION);
         }
-        if (needsLeader(metadata) && status.leaderId() == 0 && !(renewsLeases && status.hearsLeader())) {
+    }
+
+    /**
+     * A member forgets a crashed leader at once, just as that leader's clients arrive. etcd still names it for an election timeout, so
+     * Go's client rarely sees this error, and gives up its watch, lease or lock for good.
+     */
+    private void requireLeaderIfAsked(Metadata metadata, boolean waitsForElection) {
+        if (needsLeader(metadata) && status.leaderId() == 0 && (!waitsForElection || isElectionOverdue.getAsBoolean())) {
             throw new KvException.Failed(KvError.NO_LEADER);
         }
     }

@@ -76,6 +76,8 @@ public final class OpenStreamTracker {
     /** Whether another site had taken over at the last tick. Ticking thread only. */
     private boolean superseded;
 
+    /** Written by the ticking thread, read by the threads that admit calls. */
+    private volatile boolean isElectionOverdue;
     /** Written once by the thread that closes the node, read by the threads that open streams. */
     private volatile boolean closed;
 
@@ -136,6 +138,11 @@ public final class OpenStreamTracker {
         }
     }
 
+    /** Whether this member has had no leader for so long that the streams which require one have ended. */
+    public boolean isElectionOverdue() {
+        return isElectionOverdue;
+    }
+
     public int open() {
         return permits.size();
     }
@@ -147,7 +154,9 @@ public final class OpenStreamTracker {
         }
         if (status.leaderId() != 0) {
             ledAtNanos = nowNanos;
-        } else if (nowNanos - ledAtNanos >= leaderlessNanos) {
+        }
+        isElectionOverdue = nowNanos - ledAtNanos >= leaderlessNanos;
+        if (isElectionOverdue) {
             streams.stream()
                     .filter(StreamCall::needsLeader)
                     .filter(stream -> !stream.renewsLeases() || nowNanos - heardAtNanos >= leaderlessNanos)

@@ -94,7 +94,7 @@ public final class ClientPort implements AutoCloseable {
         openStreams = new OpenStreamTracker(node, config.limits(), new Authorization(node)::user);
         NodeStatusMetrics.register(node, openCalls, openStreams, memory);
         AdmissionComponents components = new AdmissionComponents(
-                new CallAdmissionChecks(node.status(), node.clusterId()),
+                new CallAdmissionChecks(node.status(), node.clusterId(), openStreams::isElectionOverdue),
                 new RpcMetrics(node.metrics()),
                 openCalls,
                 openStreams,

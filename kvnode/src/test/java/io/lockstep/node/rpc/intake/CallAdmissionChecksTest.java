@@ -1,5 +1,7 @@
 package io.lockstep.node.rpc.intake;
 
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +20,8 @@ class CallAdmissionChecksTest {
     private final FakeNode node = new FakeNode();
 
     private final RpcCall call = RpcCall.begin(Long.MAX_VALUE, 1_000_000_000);
-    private final CallAdmissionChecks admission = new CallAdmissionChecks(node, FakeNode.CLUSTER_ID);
+    private boolean isElectionOverdue = true;
+    private final CallAdmissionChecks admission = new CallAdmissionChecks(node, FakeNode.CLUSTER_ID, () -> isElectionOverdue);
 
     @Test
     void clientApiVersion_notText_isRefusedBeforeTheLeaderIsAskedFor() {
@@ -27,6 +30,24 @@ class CallAdmissionChecksTest {
 
         assertThatThrownBy(() -> admission.check(PutRequest.getDefaultInstance(), metadata, call))
                 .hasMessage("etcdserver: invalid client api version");
+    }
+
+    @Test
+    void streamOrCallOfGo_thatRequiresALeader_isRefusedOnlyOnceTheElectionIsOverdue() {
+        node.leader = 0;
+        Metadata ofGo = received("client-api-version", bytes("3.7.5"), "hasleader", bytes("true"));
+        Metadata ofOthers = received("hasleader", bytes("true"));
+        List<ThrowingCallable> calls = List.of(
+                () -> admission.open("etcdserverpb.Watch/Watch", ofOthers, call),
+                () -> admission.open("etcdserverpb.Lease/LeaseKeepAlive", ofOthers, call),
+                () -> admission.check(PutRequest.getDefaultInstance(), ofGo, call));
+        calls.forEach(each -> assertThatThrownBy(each).hasMessage("etcdserver: no leader"));
+
+        isElectionOverdue = false;
+
+        calls.forEach(each -> assertThatCode(each).doesNotThrowAnyException());
+        assertThatThrownBy(() -> admission.check(PutRequest.getDefaultInstance(), ofOthers, call))
+                .hasMessage("etcdserver: no leader");
     }
 
     @Test
