@@ -21,4 +21,5 @@ spec:
   selector: {{- include "lockstep.labels" . | nindent 4 }}
   ports:
     - {name: client, port: 2379, targetPort: client}
-    - {name: peer, port: 2380, targetPort: peer}
+    # A service mesh that spoke HTTP/2 here would answer for a member that has crashed.
+    - {name: peer, port: 2380, targetPort: peer, appProtocol: tcp}

@@ -1,5 +1,6 @@
 package io.lockstep.node.base.loops;
 
+import io.netty.bootstrap.Bootstrap;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
@@ -113,6 +114,11 @@ public final class EventLoops implements AutoCloseable {
             // Drop a connection whose peer acknowledges nothing, long before TCP's default timeout.
             builder.withOption(EpollChannelOption.TCP_USER_TIMEOUT, connectTimeoutMillis * 5);
         }
+    }
+
+    /** Returns a builder for a plain TCP connection on these loops. */
+    public Bootstrap bootstrap() {
+        return new Bootstrap().group(group).channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class);
     }
 
     /** Returns the first event loop, which is the same on every call. */

@@ -86,6 +86,7 @@ public final class PeerTransport implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final ThreadPoolExecutor workers;
     private final PeerDialer dialer;
+    private final RefusalProbe probe;
     private final PeerServer server;
     private final CallRouter calls;
     private final CallRouter clientCalls;
@@ -162,6 +163,7 @@ public final class PeerTransport implements AutoCloseable {
         this.clientCalls = calls.on(Lane.CLIENTS);
         this.inbound = new InboundRouter(calls, linksByMember::get, stallFilter, metrics);
         this.loops = new EventLoops(EVENT_LOOPS, name);
+        this.probe = new RefusalProbe(loops, dialer.tls(), config.electionTimeout().dividedBy(3));
         this.allowlist = new PeerAllowlist(config.me(), config.cluster().members());
         this.handshake = new Handshake(config, allowlist, checks.guests(), checks.verifier());
         try {
@@ -229,14 +231,13 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Finds out whether all streams that a peer had opened have ended, and its port refuses connections. */
     public CompletableFuture<Boolean> hasCrashed(PeerMember peer) {
+        if (!config.port().linkFaults().isOpen(peer.memberId())) {
+            return CompletableFuture.completedFuture(false);
+        }
         try {
-            return CompletableFuture.supplyAsync(
-                    () -> config.port().linkFaults().isOpen(peer.memberId())
-                            && RefusalProbe.isRefused(
-                                    peer.address(),
-                                    config.timing().electionTimeout().dividedBy(3))
-                            && !server.hasStreamOf(peer),
-                    workers);
+            return CompletableFuture.completedFuture(peer.address())
+                    .thenComposeAsync(probe::isRefused, workers)
+                    .thenApply(isRefused -> isRefused && !server.hasStreamOf(peer));
         } catch (RejectedExecutionException busyOrClosing) {
             return CompletableFuture.completedFuture(false);
         }

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.base.tls.PortTlsContexts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -400,6 +401,8 @@ class PeerTransportTest {
         PeerTransport caller = start(one, 7, List.of(one, two), good);
         PeerTransport called = start(two, 7, List.of(one, two), good);
         await().atMost(TIMEOUT).until(() -> caller.isUsable(2) && called.isUsable(1));
+        RefusalProbe probe = new RefusalProbe(TestLoops.CLIENTS, PortTlsContexts.ofMembers(good.member()), TIMEOUT);
+        assertThat(probe.isRefused(two.address())).as("a living port with TLS").succeedsWithin(TIMEOUT.dividedBy(2)).isEqualTo(false);
         caller.close();
         open.remove(caller);
         for (PeerTls wrong : java.util.Arrays.asList(stranger, null)) {

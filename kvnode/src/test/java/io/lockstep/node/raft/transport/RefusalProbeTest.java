@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.base.loops.TestLoops;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.raft.PeerAddress;
@@ -15,6 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RefusalProbeTest {
+    private static final int PREFACE_BYTES = 24;
+
     private final ServerSocket port = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     private final PeerAddress peer = new PeerAddress("127.0.0.1", port.getLocalPort(), 0);
 
@@ -31,23 +34,39 @@ class RefusalProbeTest {
     void port_thatIsClosed_refuses() throws IOException {
         port.close();
 
-        assertThat(RefusalProbe.isRefused(peer, Duration.ofSeconds(20))).isTrue();
+        assertThat(probe(20_000).join()).isTrue();
     }
 
     @Test
     void port_thatIsSilent_provesNothing() {
-        assertThat(RefusalProbe.isRefused(peer, Duration.ofMillis(50))).isFalse();
+        assertThat(probe(50).join()).isFalse();
     }
 
     @ParameterizedTest
     @CsvSource({"0,true", "1,false"})
     void port_thatHangsUp_refusesUnlessItAnswersTheNextConnection(int answerBytes, boolean expected) throws Exception {
-        var refused = CompletableFuture.supplyAsync(() -> RefusalProbe.isRefused(peer, Duration.ofSeconds(20)));
+        var refused = probe(20_000);
         port.accept().close();
         try (Socket second = port.accept()) {
+            second.getInputStream().readNBytes(PREFACE_BYTES);
             second.getOutputStream().write(new byte[answerBytes]);
         }
 
         assertThat(refused.get()).isEqualTo(expected);
+    }
+
+    @Test
+    void proxy_thatHangsUpOnlyAfterTheFirstBytes_refuses() throws Exception {
+        var refused = probe(20_000);
+        for (int connection = 0; connection < 2; connection++) {
+            try (Socket accepted = port.accept()) {
+                assertThat(accepted.getInputStream().readNBytes(PREFACE_BYTES)).asString().startsWith("PRI * HTTP/2.0");
+            }
+        }
+        assertThat(refused.get()).isTrue();
+    }
+
+    private CompletableFuture<Boolean> probe(long timeoutMillis) {
+        return new RefusalProbe(TestLoops.CLIENTS, null, Duration.ofMillis(timeoutMillis)).isRefused(peer);
     }
 }
