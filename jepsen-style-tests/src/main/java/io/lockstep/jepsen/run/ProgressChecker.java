@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.harness.cluster.ProbeLoad;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Intervals;
@@ -23,6 +24,8 @@ final class ProgressChecker {
 
     private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
+    /** A pause of 2 s, one election, and the holder's next attempt. */
+    private static final Duration MAX_PAUSE_OF_BARE_MAJORITY = Duration.ofSeconds(6);
     /** This much starvation can spoil an election, after which the members double their timeouts. */
     private static final Duration MAX_STARVATION = Duration.ofSeconds(1);
 
@@ -51,7 +54,7 @@ final class ProgressChecker {
             checker.checkTerms(name, fault);
             fault.leases().forEach(lease -> checker.checkLease(name, lease));
             if (fault.kind().allowsQuickFailover()) {
-                fault.pause().ifPresent(pause -> checker.checkPause(name, pause, starved));
+                fault.pause().ifPresent(pause -> checker.checkPause(name, pause, maxPause(fault.kind()), starved));
             }
             checker.checkBytes(name, fault);
             checker.checkCalls(name, fault.probes());
@@ -78,13 +81,17 @@ final class ProgressChecker {
         }
     }
 
-    private void checkPause(String name, Interval pause, Intervals starved) {
-        if (pause.nanos() <= MAX_PAUSE.toNanos()) {
+    private static Duration maxPause(FaultKind kind) {
+        return kind == FaultKind.BARE_MAJORITY_PAUSED ? MAX_PAUSE_OF_BARE_MAJORITY : MAX_PAUSE;
+    }
+
+    private void checkPause(String name, Interval pause, Duration limit, Intervals starved) {
+        if (pause.nanos() <= limit.toNanos()) {
             return;
         }
         String problem = String.format(
                 "%s: no majority renewed leases for %.1f s; the limit is %d s",
-                name, pause.nanos() / 1e9, MAX_PAUSE.toSeconds());
+                name, pause.nanos() / 1e9, limit.toSeconds());
         if (starved.nanosIn(pause) > MAX_STARVATION.toNanos()) {
             violations.tooBusy("%s", problem);
         } else {
