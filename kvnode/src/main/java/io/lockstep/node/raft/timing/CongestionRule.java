@@ -50,7 +50,8 @@ public final class CongestionRule {
 
     /** The peer has asked for votes, or has said that it does not lead. */
     public synchronized void onLeadershipEnded(long nowNanos) {
-        heartbeatNanos = nowNanos - memoryNanos;
+        // Data is reported late, with the time of its arrival, so that time may be before now.
+        heartbeatNanos = nowNanos - 2 * memoryNanos;
         evidenceNanos = heartbeatNanos;
     }
 

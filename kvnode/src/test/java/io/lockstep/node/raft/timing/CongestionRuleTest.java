@@ -56,6 +56,7 @@ class CongestionRuleTest {
         heartbeatAndData();
         after(1, this::data);
         rule.onLeadershipEnded(nowNanos);
+        rule.onData(nowNanos - 1);
         assertThat(rule.isCongested(nowNanos)).isFalse();
         assertThat(after(1, this::data)).isFalse();
     }
