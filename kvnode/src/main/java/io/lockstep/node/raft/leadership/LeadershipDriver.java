@@ -4,7 +4,6 @@ import io.lockstep.node.raft.lifecycle.GroupContext;
 import io.lockstep.node.raft.lifecycle.GroupTimers;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.timing.ProgressMonitor;
-import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.jraft.RaftNode;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.State;
@@ -56,6 +55,9 @@ public final class LeadershipDriver {
     private volatile boolean lacksSuccessor;
     /** Whether JRaft has yet to answer a transfer. Set by the watchdog, cleared by the failover's thread. */
     private volatile boolean isCalling;
+
+    /** The last entry before the newest transfer. Written by the failover's thread, read by the thread that closes the group. */
+    private volatile long handedOverIndex;
 
     /** Watchdog only, like the next field. */
     private StallRules.Verdict stall = StallRules.Verdict.HEALTHY;
@@ -113,8 +115,8 @@ public final class LeadershipDriver {
     }
 
     /**
-     * If this member leads, hands over and waits until it knows its successor. JRaft ends this leadership as soon as the transfer
-     * begins, when the successor may still lack entries or votes.
+     * If this member leads, hands over and waits until its successor has committed an entry. Until then the successor may need this
+     * member for its majority, because the others can be slower to store its term.
      */
     public void handOverBeforeStop(RaftNode node) {
         if (roleOf(node) == Role.FOLLOWS) {
@@ -123,15 +125,15 @@ public final class LeadershipDriver {
         long deadlineNanos = System.nanoTime() + transport.timeouts().successorNanos();
         isStopping = true;
         wake();
-        while (!knowsSuccessor() && !lacksSuccessor && System.nanoTime() - deadlineNanos < 0) {
+        while (!hasWorkingSuccessor(node) && !lacksSuccessor && System.nanoTime() - deadlineNanos < 0) {
             Uninterruptibles.sleepUninterruptibly(STOP_POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
         isStopping = false;
     }
 
-    private boolean knowsSuccessor() {
-        RaftLeadership leadership = context.view().leadership();
-        return leadership.isKnown() && !leadership.self() && transport.followedId() != 0;
+    private boolean hasWorkingSuccessor(RaftNode node) {
+        long committed = Math.max(node.fromPeers().heardCommitIndex(), context.state().appliedIndex());
+        return transport.followedId() != 0 && context.view().leadership().isKnown() && committed > handedOverIndex;
     }
 
     /** Fails the requests that still wait. Call it after the timers are closed. */
@@ -227,6 +229,7 @@ public final class LeadershipDriver {
             LOG.info("leadership was not handed to {}: {}", target.idText(), status);
             throw new KvException.Failed(KvError.LEADER_CHANGED);
         }
+        handedOverIndex = node.jraft().getLastLogIndex();
         log.onTransfer(transfer);
     }
 

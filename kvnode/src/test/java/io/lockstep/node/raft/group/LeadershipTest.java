@@ -77,8 +77,10 @@ class LeadershipTest {
             Member leader = cluster.leader();
             RaftGroup group = leader.group;
             long term = group.term();
+            long lastIndex = group.status().lastLogIndex();
             leader.stop();
             assertThat(group.leadership().term()).isEqualTo(term + 1);
+            assertThat(group.heardCommitIndex()).as("the successor's commit index").isGreaterThan(lastIndex);
         }
     }
 
