@@ -1,5 +1,11 @@
 package io.lockstep.dist;
 
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Executors;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.KVGrpc;
+import com.google.protobuf.ByteString;
 import io.lockstep.node.boot.process.NodeProcess;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.File;
@@ -16,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * The training run for a node's class archive (CDS or AOT cache). It runs a typical workload on a cluster, so that the
  * JVM can archive the classes that a node loads and, from JDK 25 on, the profiles of its hot methods.
  *
- * <p>Three members run in this JVM, and the leader is killed and restarted once. The clients run in another process, to
+ * <p>Three members run in this JVM, and their leader is killed, paused and stopped once. The clients run in another process, to
  * keep their code out of the archive.
  */
 public final class NodeAotTraining {
@@ -24,6 +30,10 @@ public final class NodeAotTraining {
     private static final int PUTS_BEFORE_THE_CRASH = 40_000;
 
     private static final int PUTS_AFTER_THE_CRASH = 1_000;
+
+    private static final long CALL_PAUSE_MILLIS = 5;
+    /** Long enough for the log of slow calls, and too short for an election. */
+    private static final long SLOW_CALL_MILLIS = 500;
 
     /** The timeout is generous, since the build machine may be busy. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -42,9 +52,36 @@ public final class NodeAotTraining {
             cluster.kill(leader);
             cluster.restart(leader);
             cluster.awaitReady(TIMEOUT);
+            handOver(cluster);
             done &= use(cluster, PUTS_AFTER_THE_CRASH);
         }
         System.exit(done ? 0 : 1);
+    }
+
+    /** Stops the leader while calls are in flight, some of them slow, so that a real handover loads no class while writes wait. */
+    private static void handOver(EmbeddedCluster cluster) throws InterruptedException {
+        int leader = cluster.awaitLeader();
+        KVGrpc.KVFutureStub follower = KVGrpc.newFutureStub(cluster.channel((leader + 1) % cluster.size()));
+        ByteString key = ByteString.copyFromUtf8("handover");
+        ScheduledExecutorService caller = Executors.newSingleThreadScheduledExecutor();
+        try {
+            caller.scheduleWithFixedDelay(
+                    () -> {
+                        follower.put(PutRequest.newBuilder().setKey(key).build());
+                        follower.range(RangeRequest.newBuilder().setKey(key).build());
+                    },
+                    0,
+                    CALL_PAUSE_MILLIS,
+                    TimeUnit.MILLISECONDS);
+            cluster.pause(leader);
+            Thread.sleep(SLOW_CALL_MILLIS);
+            cluster.resume(leader);
+            cluster.stop(leader);
+        } finally {
+            caller.shutdownNow();
+        }
+        cluster.restart(leader);
+        cluster.awaitReady(TIMEOUT);
     }
 
     /**
