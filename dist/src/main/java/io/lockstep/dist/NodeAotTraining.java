@@ -1,11 +1,9 @@
 package io.lockstep.dist;
 
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Executors;
-import io.lockstep.api.RangeRequest;
-import io.lockstep.api.PutRequest;
-import io.lockstep.api.KVGrpc;
 import com.google.protobuf.ByteString;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.node.boot.process.NodeProcess;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.File;
@@ -16,6 +14,8 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.harness.process.ProblemList;
-import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.process.BackgroundThreadGroup;
+import io.lockstep.harness.process.ProblemList;
+import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.util.List;
 
@@ -74,7 +74,10 @@ final class BareMajorityFault implements Fault {
     @Override
     public ProblemList begin() throws IOException {
         for (int bytes : WRITE_BYTES) {
-            writers.repeat("writes-of-" + bytes, WRITE_PAUSE_MILLIS + bytes / 1_000, () -> cluster.health().padLog(needed, 1, bytes));
+            writers.repeat(
+                    "writes-of-" + bytes,
+                    WRITE_PAUSE_MILLIS + bytes / 1_000,
+                    () -> cluster.health().padLog(needed, 1, bytes));
         }
         return cluster.kill(killed).and(second.begin());
     }

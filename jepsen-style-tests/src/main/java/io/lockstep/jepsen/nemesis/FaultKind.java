@@ -209,7 +209,8 @@ public enum FaultKind {
 
     MTU_LEADER(Group.MTU, FaultTarget.LEADER, true, SlowFaults::wrongMtu),
 
-    BARE_MAJORITY_PAUSED(Group.BARE_MAJORITY, FaultTarget.FOLLOWER, true, BareMajorityFault.with(BareMajorityFault::pauses)),
+    BARE_MAJORITY_PAUSED(
+            Group.BARE_MAJORITY, FaultTarget.FOLLOWER, true, BareMajorityFault.with(BareMajorityFault::pauses)),
     BARE_MAJORITY_SLOW(Group.BARE_MAJORITY, FaultTarget.FOLLOWER, true, BareMajorityFault.with(DiskFaults.slow(300))),
     BARE_MAJORITY_FAR(Group.BARE_MAJORITY, FaultTarget.FOLLOWER, true, BareMajorityFault.with(SlowFaults::far)),
     PAUSE_COPY(Group.COPIES, FaultTarget.NONE, true, CopyFault::pause),

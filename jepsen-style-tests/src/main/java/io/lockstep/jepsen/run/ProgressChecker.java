@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.run;
 
-import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.harness.cluster.ProbeLoad;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Intervals;
 import io.lockstep.jepsen.check.Intervals.Interval;
 import io.lockstep.jepsen.check.ViolationCollector;
+import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultProgress;
 import java.time.Duration;
 import java.util.List;

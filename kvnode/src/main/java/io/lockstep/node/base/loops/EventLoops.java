@@ -1,10 +1,10 @@
 package io.lockstep.node.base.loops;
 
-import io.netty.bootstrap.Bootstrap;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.lockstep.node.base.admission.MemoryPlan;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;

@@ -2,8 +2,8 @@ package io.lockstep.node.boot.wiring;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.base.admission.ConnectingClients;
-import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.serve.expiry.LeaseCluster;
 import io.lockstep.node.serve.expiry.LogProgress;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;

@@ -2,8 +2,8 @@ package io.lockstep.node.boot.wiring;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.SiteRoleOperations;
 import io.lockstep.node.site.follow.SourceFollower;

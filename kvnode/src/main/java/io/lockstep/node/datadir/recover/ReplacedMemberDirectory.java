@@ -2,8 +2,8 @@ package io.lockstep.node.datadir.recover;
 
 import io.lockstep.node.datadir.directory.DataDirectory;
 import io.lockstep.node.datadir.identity.RejoinMarkerFile;
-import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,15 +1,15 @@
 package io.lockstep.node.raft.bootstrap;
 
-import io.lockstep.node.raft.PeerMember;
-import io.lockstep.node.raft.PeerMessenger;
-import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.RaftStartException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.layout.DataDirState;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.PeerMessenger;
+import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.peer.FoundingRecord;
 import io.lockstep.proto.peer.FoundingReply;

@@ -1,17 +1,17 @@
 package io.lockstep.node.raft.bootstrap;
 
+import com.google.protobuf.ByteString;
+import io.lockstep.node.base.layout.DataDirState;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.DiskLostException;
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.lifecycle.GroupLifecycle;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMessenger;
 import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.jraft.RaftNode;
 import io.lockstep.node.raft.RaftStartException;
-import com.google.protobuf.ByteString;
-import io.lockstep.node.base.layout.DataDirState;
-import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.raft.jraft.RaftNode;
+import io.lockstep.node.raft.lifecycle.GroupContext;
+import io.lockstep.node.raft.lifecycle.GroupLifecycle;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.peer.JoinReply;

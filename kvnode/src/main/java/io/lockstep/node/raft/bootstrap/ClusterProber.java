@@ -1,9 +1,9 @@
 package io.lockstep.node.raft.bootstrap;
 
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.transport.JoinClient;
 import io.lockstep.proto.peer.FoundingRecord;
 import io.lockstep.proto.peer.JoinReply;

@@ -1,9 +1,9 @@
 package io.lockstep.node.raft.bootstrap;
 
-import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.layout.DataDirState;
+import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.log.StartupLogChecks;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.file.DurableFiles;

@@ -1,9 +1,5 @@
 package io.lockstep.node.raft.bootstrap;
 
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.PeerMember;
-import io.lockstep.node.raft.jraft.RaftNode;
-import io.lockstep.node.raft.RaftStartException;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
@@ -11,6 +7,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.jraft.RaftNode;
+import io.lockstep.node.raft.lifecycle.GroupContext;
 import io.lockstep.node.raft.log.StartupLogChecks;
 import io.lockstep.node.raft.transport.HandshakeVerifier;
 import io.lockstep.node.raft.transport.PeerTransport;

@@ -1,9 +1,9 @@
 package io.lockstep.node.raft.bootstrap;
 
+import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.raft.transport.JoinClient;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.peer.JoinRecord;

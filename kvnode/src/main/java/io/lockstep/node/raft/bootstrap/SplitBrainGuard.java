@@ -1,10 +1,10 @@
 package io.lockstep.node.raft.bootstrap;
 
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.lifecycle.GroupContext;
 import io.lockstep.proto.peer.Standing;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,9 +86,11 @@ public final class SplitBrainGuard implements AutoCloseable {
         boolean isCompeting = other.getForcedSinceMicros() > 0
                 && !context.view().members().removed().contains(other.getMemberId());
         if (isCompeting && other.getForcedSinceMicros() < standing().getForcedSinceMicros()) {
-            PermanentStop.stop(context, context.config().title() + " and the member at " + address.hostPort()
-                    + " have both forced a new cluster (split brain). The other member keeps running: move this data"
-                    + " directory away, and add this member to the other's cluster");
+            PermanentStop.stop(
+                    context,
+                    context.config().title() + " and the member at " + address.hostPort()
+                            + " have both forced a new cluster (split brain). The other member keeps running: move this data"
+                            + " directory away, and add this member to the other's cluster");
         }
     }
 

@@ -1,10 +1,10 @@
 package io.lockstep.node.raft.bootstrap;
 
-import io.lockstep.node.raft.lifecycle.GroupContext;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.jraft.RaftNode;
+import io.lockstep.node.raft.lifecycle.GroupContext;
 
 /**
  * Decides whether to accept a node that claims to be a member but is not in the member list.
@@ -37,10 +37,14 @@ public final class UnknownMemberPolicy {
         // has applied every addition.
         if (context.view().leads() && !knows(context.view().members(), guest)) {
             RaftConfig config = context.config();
-            PermanentStop.stop(context, config.title() + " has bootstrapped the cluster "
-                    + Long.toHexString(config.cluster().id())
-                    + " a second time, or its disk was rolled back to when it was alone: " + guest.idText() + " at "
-                    + guest.address().hostPort() + " is a member that it does not know; " + BootstrapProtocol.REMEDY);
+            PermanentStop.stop(
+                    context,
+                    config.title() + " has bootstrapped the cluster "
+                            + Long.toHexString(config.cluster().id())
+                            + " a second time, or its disk was rolled back to when it was alone: " + guest.idText()
+                            + " at "
+                            + guest.address().hostPort() + " is a member that it does not know; "
+                            + BootstrapProtocol.REMEDY);
         }
         return false;
     }

@@ -1,11 +1,11 @@
 package io.lockstep.node.raft.group;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMessenger;
 import io.lockstep.node.raft.RaftLeadership;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.proto.peer.Committed;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,11 +1,5 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.lifecycle.GroupLifecycle;
-import io.lockstep.node.raft.lifecycle.LeaderAndMembersView;
-import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
-import io.lockstep.node.raft.StateMachine;
-import io.lockstep.node.raft.timing.StepTracker;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
@@ -15,7 +9,13 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.lockstep.node.raft.StateMachine;
+import io.lockstep.node.raft.lifecycle.GroupContext;
+import io.lockstep.node.raft.lifecycle.GroupLifecycle;
+import io.lockstep.node.raft.lifecycle.LeaderAndMembersView;
 import io.lockstep.node.raft.log.GuardedLogStorage;
+import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
+import io.lockstep.node.raft.timing.StepTracker;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

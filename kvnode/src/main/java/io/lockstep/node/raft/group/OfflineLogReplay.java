@@ -1,10 +1,5 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.bootstrap.DiskRollbackDetector;
-import io.lockstep.node.raft.jraft.JRaftSystemProperties;
-import io.lockstep.node.raft.RaftMetrics;
-import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.raft.StateMachine;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
@@ -12,6 +7,11 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.raft.RaftMetrics;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.StateMachine;
+import io.lockstep.node.raft.bootstrap.DiskRollbackDetector;
+import io.lockstep.node.raft.jraft.JRaftSystemProperties;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.LogSalvage;
 import io.lockstep.node.raft.log.RequiredLogIndexes;

@@ -1,36 +1,5 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.bootstrap.BootstrapProtocol;
-import io.lockstep.node.raft.bootstrap.BootstrapRunner;
-import io.lockstep.node.raft.bootstrap.DataDirIdentity;
-import io.lockstep.node.raft.bootstrap.DiskRollbackDetector;
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.lifecycle.GroupLifecycle;
-import io.lockstep.node.raft.GroupMembers;
-import io.lockstep.node.raft.lifecycle.GroupTimers;
-import io.lockstep.node.raft.jraft.JRaftInternals;
-import io.lockstep.node.raft.jraft.JRaftSystemProperties;
-import io.lockstep.node.raft.jraft.JvmRaftGroupRegistry;
-import io.lockstep.node.raft.lifecycle.LeaderAndMembersView;
-import io.lockstep.node.raft.leadership.LeadershipDriver;
-import io.lockstep.node.raft.log.LogReader;
-import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.PeerMessenger;
-import io.lockstep.node.raft.bootstrap.PermanentStop;
-import io.lockstep.node.raft.timing.ProgressMonitor;
-import io.lockstep.node.raft.jraft.ProposalClosure;
-import io.lockstep.node.raft.ProposalListener;
-import io.lockstep.node.raft.RaftCallbacks;
-import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.RaftLeadership;
-import io.lockstep.node.raft.jraft.RaftNode;
-import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.raft.RaftStatus;
-import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
-import io.lockstep.node.raft.bootstrap.SplitBrainGuard;
-import io.lockstep.node.raft.StateMachine;
-import io.lockstep.node.raft.timing.StepTracker;
-import io.lockstep.node.raft.bootstrap.UnknownMemberPolicy;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -38,8 +7,39 @@ import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.GroupMembers;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.PeerMessenger;
+import io.lockstep.node.raft.ProposalListener;
+import io.lockstep.node.raft.RaftCallbacks;
+import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.RaftStatus;
+import io.lockstep.node.raft.StateMachine;
+import io.lockstep.node.raft.bootstrap.BootstrapProtocol;
+import io.lockstep.node.raft.bootstrap.BootstrapRunner;
+import io.lockstep.node.raft.bootstrap.DataDirIdentity;
+import io.lockstep.node.raft.bootstrap.DiskRollbackDetector;
+import io.lockstep.node.raft.bootstrap.PermanentStop;
+import io.lockstep.node.raft.bootstrap.SplitBrainGuard;
+import io.lockstep.node.raft.bootstrap.UnknownMemberPolicy;
+import io.lockstep.node.raft.jraft.JRaftInternals;
+import io.lockstep.node.raft.jraft.JRaftSystemProperties;
+import io.lockstep.node.raft.jraft.JvmRaftGroupRegistry;
+import io.lockstep.node.raft.jraft.ProposalClosure;
+import io.lockstep.node.raft.jraft.RaftNode;
 import io.lockstep.node.raft.latency.LatencyMonitor;
+import io.lockstep.node.raft.leadership.LeadershipDriver;
+import io.lockstep.node.raft.lifecycle.GroupContext;
+import io.lockstep.node.raft.lifecycle.GroupLifecycle;
+import io.lockstep.node.raft.lifecycle.GroupTimers;
+import io.lockstep.node.raft.lifecycle.LeaderAndMembersView;
 import io.lockstep.node.raft.log.GuardedLogStorage;
+import io.lockstep.node.raft.log.LogReader;
+import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
+import io.lockstep.node.raft.timing.ProgressMonitor;
+import io.lockstep.node.raft.timing.StepTracker;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.peer.JoinReply;
@@ -127,7 +127,8 @@ public final class RaftGroup implements AutoCloseable {
         this.life = new GroupLifecycle(config.title(), callbacks.fatal());
         this.bootstrap = openBootstrap(config);
         this.background = newBackground(config);
-        this.context = new GroupContext(config, state, callbacks.metrics(), life, view, background, GroupTimers.of(config.me()));
+        this.context = new GroupContext(
+                config, state, callbacks.metrics(), life, view, background, GroupTimers.of(config.me()));
         this.rollbackDetector = new DiskRollbackDetector(context, !bootstrap.isDone() && !config.joined());
         this.splitBrainGuard = new SplitBrainGuard(context);
         PeerTransport.Checks checks =
@@ -182,8 +183,13 @@ public final class RaftGroup implements AutoCloseable {
     private void startTimers() {
         transfers.start();
         ScheduledExecutorService watchdog = context.timers().watchdog();
-        GroupTimers.repeat(watchdog, ProgressMonitor.TICK_MILLIS, "a report of progress failed", () -> rollbackDetector.report(transport));
-        GroupTimers.repeat(watchdog, SAVE_REPORTS_MILLIS, "the others' progress was not saved", rollbackDetector::saveReports);
+        GroupTimers.repeat(
+                watchdog,
+                ProgressMonitor.TICK_MILLIS,
+                "a report of progress failed",
+                () -> rollbackDetector.report(transport));
+        GroupTimers.repeat(
+                watchdog, SAVE_REPORTS_MILLIS, "the others' progress was not saved", rollbackDetector::saveReports);
         GroupTimers.repeat(
                 watchdog,
                 TimeUnit.SECONDS.toMillis(StartupLogReplay.SYNC_SECONDS),

@@ -1,15 +1,15 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.MemberChange;
-import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.jraft.ProposalStatusClassifier;
-import io.lockstep.node.raft.RaftMembers;
-import io.lockstep.node.raft.jraft.RaftNode;
-import io.lockstep.node.raft.timing.StepTracker;
 import com.alipay.sofa.jraft.Status;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.MemberChange;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.RaftMembers;
+import io.lockstep.node.raft.jraft.ProposalStatusClassifier;
+import io.lockstep.node.raft.jraft.RaftNode;
+import io.lockstep.node.raft.lifecycle.GroupContext;
+import io.lockstep.node.raft.timing.StepTracker;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.ReplicationProgress;
 import java.util.Optional;

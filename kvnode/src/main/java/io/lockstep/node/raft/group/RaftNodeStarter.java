@@ -1,29 +1,28 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.bootstrap.DiskRollbackDetector;
-import io.lockstep.node.raft.leadership.Failover;
-import io.lockstep.node.raft.jraft.FollowerBacklogLimit;
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.lifecycle.GroupLifecycle;
-import io.lockstep.node.raft.jraft.JRaftOptions;
-import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.jraft.RaftNode;
-import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.raft.jraft.SlowDiskElectionNode;
-import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
-import io.lockstep.node.raft.snapshot.VerifyingSnapshotStorage;
-import com.alipay.sofa.jraft.storage.SnapshotStorage;
-import com.alipay.sofa.jraft.option.NodeOptions;
-import java.util.function.Function;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import io.lockstep.node.base.admission.MemoryPlan;
+import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.bootstrap.DiskRollbackDetector;
+import io.lockstep.node.raft.jraft.FollowerBacklogLimit;
+import io.lockstep.node.raft.jraft.JRaftOptions;
+import io.lockstep.node.raft.jraft.RaftNode;
+import io.lockstep.node.raft.jraft.SlowDiskElectionNode;
+import io.lockstep.node.raft.leadership.Failover;
+import io.lockstep.node.raft.lifecycle.GroupContext;
+import io.lockstep.node.raft.lifecycle.GroupLifecycle;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
 import io.lockstep.node.raft.log.RequiredLogIndexes;
 import io.lockstep.node.raft.log.StartupLogChecks;
+import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
 import io.lockstep.node.raft.snapshot.SnapshotFiles;
+import io.lockstep.node.raft.snapshot.VerifyingSnapshotStorage;
 import io.lockstep.node.raft.transport.FirstEntryAppendFilter;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.PeerTransport;
@@ -35,6 +34,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Starts JRaft's node, unless the log, the vote, the snapshots and the state contradict each other. */
 final class RaftNodeStarter implements GroupLifecycle.Starter {
@@ -66,8 +66,7 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
         PeerId self = PeerIds.of(config.me().address());
         SlowDiskElectionNode jraft = new SlowDiskElectionNode(config, self, transport.timeouts());
         var owner = new GuardedStorageFactory.Owner(() -> context.lifecycle().running() != null, this::fail);
-        GuardedStorageFactory storages =
-                new GuardedStorageFactory(log, owner, snapshotStorage(log), jraft);
+        GuardedStorageFactory storages = new GuardedStorageFactory(log, owner, snapshotStorage(log), jraft);
         RaftNodeOptions options = JRaftOptions.node(config, transport, raftOptions, storages);
         options.setFsm(new JRaftStateMachineAdapter(context, log, notifier, snapshots));
 
@@ -79,7 +78,8 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
                 notifier::onEntriesAppended);
         Failover failover = new Failover(context, transport, new Failover.Follower(jraft, requests, storages::term));
         jraft.setFailover(failover);
-        RaftNode node = new RaftNode(config, context.view().applying(), new RaftNode.Parts(jraft, log, storages, requests));
+        RaftNode node =
+                new RaftNode(config, context.view().applying(), new RaftNode.Parts(jraft, log, storages, requests));
         boolean started = false;
         try {
             if (jraft.init(options)) {

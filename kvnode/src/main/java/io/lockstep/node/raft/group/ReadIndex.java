@@ -1,14 +1,14 @@
 package io.lockstep.node.raft.group;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMessenger;
 import io.lockstep.node.raft.RaftLeadership;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.lockstep.node.error.KvError;
-import io.lockstep.node.error.KvException;
 import io.lockstep.proto.peer.Term;
 import java.time.Duration;
 import java.util.OptionalLong;

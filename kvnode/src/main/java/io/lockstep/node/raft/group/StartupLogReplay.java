@@ -1,11 +1,11 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.log.LogReader;
-import io.lockstep.node.raft.jraft.RaftNode;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.StateMachine;
+import io.lockstep.node.raft.jraft.RaftNode;
+import io.lockstep.node.raft.lifecycle.GroupContext;
 import io.lockstep.node.raft.log.GuardedLogStorage;
+import io.lockstep.node.raft.log.LogReader;
 import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.RaftStartException;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.core.BallotBox;
@@ -15,6 +14,7 @@ import com.alipay.sofa.jraft.util.SegmentList;
 import com.alipay.sofa.jraft.util.Utils;
 import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
+import io.lockstep.node.raft.RaftStartException;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;

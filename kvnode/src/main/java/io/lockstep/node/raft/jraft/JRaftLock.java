@@ -1,8 +1,8 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.timing.StepTracker;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.lockstep.node.raft.timing.StepTracker;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 

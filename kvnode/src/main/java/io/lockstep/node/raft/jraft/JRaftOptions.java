@@ -1,12 +1,12 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.RaftLimits;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.lockstep.node.base.admission.MemoryPlan;
-import io.lockstep.node.raft.timing.CpuPressure;
+import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.RaftLimits;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
+import io.lockstep.node.raft.timing.CpuPressure;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.RaftNodeOptions;

@@ -1,8 +1,8 @@
 package io.lockstep.node.raft.jraft;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.raft.RaftLimits;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.base.admission.MemoryPlan;
 import java.util.Map;
 
 /**

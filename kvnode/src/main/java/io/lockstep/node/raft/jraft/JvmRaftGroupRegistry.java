@@ -1,7 +1,7 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.RaftStartException;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+import io.lockstep.node.raft.RaftStartException;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.ProposalListener;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.ProposalListener;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,21 +1,16 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.timing.LongStepDetector;
-import io.lockstep.node.raft.timing.ProgressMonitor;
-import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.timing.StepTracker;
 import com.alipay.sofa.jraft.NodeManager;
-import com.alipay.sofa.jraft.conf.Configuration;
 import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
+import io.lockstep.node.raft.timing.LongStepDetector;
+import io.lockstep.node.raft.timing.ProgressMonitor;
+import io.lockstep.node.raft.timing.StepTracker;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.RaftRequestDispatcher;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

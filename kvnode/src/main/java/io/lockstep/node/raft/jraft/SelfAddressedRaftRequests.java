@@ -1,14 +1,14 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.timing.StepTracker;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
+import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
+import io.lockstep.node.raft.timing.StepTracker;
 import io.lockstep.node.raft.transport.PeerIds;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

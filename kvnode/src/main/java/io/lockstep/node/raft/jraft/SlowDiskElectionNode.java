@@ -1,10 +1,8 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.timing.Timeouts;
-import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
@@ -12,7 +10,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.Message;
+import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.log.VoteWriteListener;
+import io.lockstep.node.raft.timing.Timeouts;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.MemberChange;
-import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.RaftMembers;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.lockstep.node.raft.MemberChange;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.RaftMembers;
 import io.lockstep.node.raft.transport.PeerIds;
 import java.util.HashSet;
 import java.util.List;

@@ -1,13 +1,12 @@
 package io.lockstep.node.raft.latency;
 
-import io.lockstep.node.raft.timing.CpuPressure;
-import java.util.Set;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.raft.PeerMessenger;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.log.GuardedLogStorage;
+import io.lockstep.node.raft.timing.CpuPressure;
 import io.lockstep.proto.peer.LatencyReport;
 import io.lockstep.proto.peer.LatencyRequest;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -131,7 +131,9 @@ public final class LatencyMonitor {
 
     /** Returns the voter that would be a much faster leader in this term, if the last round has found one. */
     public Optional<Long> fasterVoter(long term) {
-        return term == judgedTerm && !pinRequested.get() ? handover.map(SlowLeaderRule.Handover::memberId) : Optional.empty();
+        return term == judgedTerm && !pinRequested.get()
+                ? handover.map(SlowLeaderRule.Handover::memberId)
+                : Optional.empty();
     }
 
     /** Records that leadership goes to the {@link #fasterVoter}. */

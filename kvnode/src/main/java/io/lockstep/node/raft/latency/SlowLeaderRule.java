@@ -1,7 +1,7 @@
 package io.lockstep.node.raft.latency;
 
-import io.lockstep.node.raft.timing.CpuPressure;
 import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.raft.timing.CpuPressure;
 import io.lockstep.proto.peer.LatencyReport;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,7 +38,6 @@ final class SlowLeaderRule {
     private static final int STARVED_PERCENT = 50;
 
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(3);
-
 
     /** How long after an operator's request this member may win the election. */
     private static final long PIN_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -82,8 +81,7 @@ final class SlowLeaderRule {
             pinnedTerm = leadership.term();
             pinRequestNanos = null;
         }
-        Optional<Handover> best =
-                mayMove(leadership) ? fastest(leadership.leaderId(), voters) : Optional.empty();
+        Optional<Handover> best = mayMove(leadership) ? fastest(leadership.leaderId(), voters) : Optional.empty();
         slowRounds = best.isPresent() ? slowRounds + 1 : 0;
         return slowRounds < CONFIRMING_ROUNDS ? Optional.empty() : best;
     }

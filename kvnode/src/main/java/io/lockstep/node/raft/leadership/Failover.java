@@ -1,18 +1,18 @@
 package io.lockstep.node.raft.leadership;
 
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.jraft.JRaftInternals;
-import io.lockstep.node.raft.lifecycle.LeaderAndMembersView;
-import io.lockstep.node.raft.PeerMember;
-import io.lockstep.node.raft.jraft.PreVoteFilter;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.jraft.JRaftInternals;
+import io.lockstep.node.raft.jraft.PreVoteFilter;
 import io.lockstep.node.raft.leadership.FailoverRules.Contact;
 import io.lockstep.node.raft.leadership.FailoverRules.Moment;
+import io.lockstep.node.raft.lifecycle.GroupContext;
+import io.lockstep.node.raft.lifecycle.LeaderAndMembersView;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.RaftRequestDispatcher;
@@ -53,6 +53,7 @@ public final class Failover implements PreVoteFilter {
     private final ScheduledExecutorService thread;
     /** Written by the thread that stops JRaft, read by the failover's. */
     private volatile boolean isClosed;
+
     private Future<?> nextTurn = CompletableFuture.completedFuture(null);
 
     public Failover(GroupContext context, PeerTransport transport, Follower follower) {

@@ -1,21 +1,21 @@
 package io.lockstep.node.raft.leadership;
 
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.lifecycle.GroupTimers;
-import io.lockstep.node.raft.PeerMember;
-import io.lockstep.node.raft.timing.ProgressMonitor;
-import io.lockstep.node.raft.jraft.RaftNode;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.State;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.jraft.RaftNode;
+import io.lockstep.node.raft.latency.LatencyMonitor;
 import io.lockstep.node.raft.leadership.LeadershipPolicy.Decision;
 import io.lockstep.node.raft.leadership.LeadershipPolicy.Reason;
 import io.lockstep.node.raft.leadership.LeadershipPolicy.Transfer;
 import io.lockstep.node.raft.leadership.Observation.Role;
-import io.lockstep.node.raft.latency.LatencyMonitor;
+import io.lockstep.node.raft.lifecycle.GroupContext;
+import io.lockstep.node.raft.lifecycle.GroupTimers;
+import io.lockstep.node.raft.timing.ProgressMonitor;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.PeerTransport;
 import java.util.Comparator;
@@ -76,8 +76,13 @@ public final class LeadershipDriver {
     }
 
     public void start() {
-        GroupTimers.repeat(timers.failover(), CONFIGURATION_MILLIS, "a check of the configuration failed", this::readConfiguration);
-        GroupTimers.repeat(timers.watchdog(), ProgressMonitor.TICK_MILLIS, "a check for a stall failed", () -> decide(true));
+        GroupTimers.repeat(
+                timers.failover(),
+                CONFIGURATION_MILLIS,
+                "a check of the configuration failed",
+                this::readConfiguration);
+        GroupTimers.repeat(
+                timers.watchdog(), ProgressMonitor.TICK_MILLIS, "a check for a stall failed", () -> decide(true));
     }
 
     public LatencyMonitor latencies() {
@@ -132,13 +137,16 @@ public final class LeadershipDriver {
     }
 
     private boolean hasWorkingSuccessor(RaftNode node) {
-        long committed = Math.max(node.fromPeers().heardCommitIndex(), context.state().appliedIndex());
+        long committed =
+                Math.max(node.fromPeers().heardCommitIndex(), context.state().appliedIndex());
         return transport.followedId() != 0 && context.view().leadership().isKnown() && committed > handedOverIndex;
     }
 
     /** Fails the requests that still wait. Call it after the timers are closed. */
     public void close() {
-        requests.values().forEach(request -> request.accepted().completeExceptionally(new KvException.Failed(KvError.NO_LEADER)));
+        requests.values()
+                .forEach(
+                        request -> request.accepted().completeExceptionally(new KvException.Failed(KvError.NO_LEADER)));
     }
 
     /** The member that a request names may have become a voter just now. */
@@ -178,7 +186,9 @@ public final class LeadershipDriver {
         if (transfer != null) {
             start(node, transfer, asked.remove(transfer.reason()));
         }
-        asked.values().forEach(outranked -> outranked.accepted().completeExceptionally(new KvException.Failed(KvError.LEADER_CHANGED)));
+        asked.values()
+                .forEach(outranked ->
+                        outranked.accepted().completeExceptionally(new KvException.Failed(KvError.LEADER_CHANGED)));
         lacksSuccessor = isStopping && (seen.otherVoters().isEmpty() || !seen.reachesMajority());
         observer.exchangeReports(node, decision);
         followStall(decision);
@@ -209,14 +219,15 @@ public final class LeadershipDriver {
             latencies.onHandover();
         }
         isCalling = true;
-        CompletableFuture.runAsync(() -> call(node, transfer), timers.failover()).whenComplete((done, failure) -> {
-            isCalling = false;
-            if (request != null && failure == null) {
-                request.accepted().complete(null);
-            } else if (request != null) {
-                request.accepted().completeExceptionally(failure);
-            }
-        });
+        CompletableFuture.runAsync(() -> call(node, transfer), timers.failover())
+                .whenComplete((done, failure) -> {
+                    isCalling = false;
+                    if (request != null && failure == null) {
+                        request.accepted().complete(null);
+                    } else if (request != null) {
+                        request.accepted().completeExceptionally(failure);
+                    }
+                });
     }
 
     private void call(RaftNode node, Transfer transfer) {
@@ -250,7 +261,8 @@ public final class LeadershipDriver {
         if (verdict instanceof ReplicationWatchdog.Verdict.HandOver lost && !hasLostReplicator) {
             log.onLostReplicator(lost.stuckMemberId());
         } else if (verdict instanceof ReplicationWatchdog.Verdict.Stop stop) {
-            context.lifecycle().onFatal("replication to member " + Long.toHexString(stop.stuckMemberId()) + " died", null);
+            context.lifecycle()
+                    .onFatal("replication to member " + Long.toHexString(stop.stuckMemberId()) + " died", null);
         }
         hasLostReplicator = verdict instanceof ReplicationWatchdog.Verdict.HandOver;
     }

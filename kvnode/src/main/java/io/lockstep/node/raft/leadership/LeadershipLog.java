@@ -1,8 +1,8 @@
 package io.lockstep.node.raft.leadership;
 
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.leadership.LeadershipPolicy.Transfer;
 import io.lockstep.node.raft.leadership.StallRules.Verdict;
 import io.lockstep.node.raft.leadership.StallRules.Work;
@@ -14,27 +14,28 @@ record LeadershipLog(RaftConfig config) {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipLog.class);
 
     void onTransfer(Transfer transfer) {
-        String why =
-                switch (transfer.reason()) {
-                    case STOP -> "this member stops";
-                    case REMOVAL -> "this member is being removed";
-                    case STALL -> "this member is stalled";
-                    case DAMAGE -> "this member's state is damaged";
-                    case OPERATOR -> "an operator has asked for it";
-                    case LOST_REPLICATOR -> "replication to a member has died";
-                    case LAGGING -> "this member's work lags";
-                    case SLOW -> "it would commit faster";
-                };
+        String why = switch (transfer.reason()) {
+            case STOP -> "this member stops";
+            case REMOVAL -> "this member is being removed";
+            case STALL -> "this member is stalled";
+            case DAMAGE -> "this member's state is damaged";
+            case OPERATOR -> "an operator has asked for it";
+            case LOST_REPLICATOR -> "replication to a member has died";
+            case LAGGING -> "this member's work lags";
+            case SLOW -> "it would commit faster";
+        };
         LOG.info("leadership goes to member {}, because {}", Long.toHexString(transfer.target()), why);
     }
 
     void onLostReplicator(long memberId) {
-        offWatchdog(() -> LOG.error("replication to member {} died, so this leader looks for a successor", Long.toHexString(memberId)));
+        offWatchdog(() -> LOG.error(
+                "replication to member {} died, so this leader looks for a successor", Long.toHexString(memberId)));
     }
 
     void onPacketLoss(PeerMember peer) {
         offWatchdog(() -> LOG.warn(
-                "the link to peer {} passes small packets, but loses large ones; check its MTU", peer.address().hostPort()));
+                "the link to peer {} passes small packets, but loses large ones; check its MTU",
+                peer.address().hostPort()));
     }
 
     void onStall(Verdict changed) {

@@ -1,21 +1,21 @@
 package io.lockstep.node.raft.leadership;
 
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.timing.LongStepDetector;
+import com.google.protobuf.ByteString;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
-import io.lockstep.node.raft.timing.ProgressMonitor;
 import io.lockstep.node.raft.RaftMembers;
 import io.lockstep.node.raft.jraft.RaftNode;
-import com.google.protobuf.ByteString;
+import io.lockstep.node.raft.latency.LatencyMonitor;
 import io.lockstep.node.raft.leadership.LeadershipPolicy.Decision;
 import io.lockstep.node.raft.leadership.LeadershipPolicy.Reason;
 import io.lockstep.node.raft.leadership.Observation.Peer;
 import io.lockstep.node.raft.leadership.Observation.Role;
-import io.lockstep.node.raft.timing.ProgressMonitor.Level;
 import io.lockstep.node.raft.leadership.ReplicationWatchdog.PeerProgress;
 import io.lockstep.node.raft.leadership.StallRules.Work;
-import io.lockstep.node.raft.latency.LatencyMonitor;
+import io.lockstep.node.raft.lifecycle.GroupContext;
+import io.lockstep.node.raft.timing.LongStepDetector;
+import io.lockstep.node.raft.timing.ProgressMonitor;
+import io.lockstep.node.raft.timing.ProgressMonitor.Level;
 import io.lockstep.node.raft.transport.PeerTransport;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -78,7 +78,8 @@ final class LeadershipObserver {
 
     private void sample(Work work, long stepCounter, boolean computes) {
         ProgressMonitor monitor = monitors.computeIfAbsent(
-                work, any -> new ProgressMonitor(work.timeoutMillis(context.config().electionTimeout())));
+                work,
+                any -> new ProgressMonitor(work.timeoutMillis(context.config().electionTimeout())));
         levels.put(work, monitor.tick(stepCounter, computes));
     }
 
@@ -92,11 +93,16 @@ final class LeadershipObserver {
                 lossyLinks.add(id);
             }
             if (!member.equals(context.config().me()) && known.has(member.address())) {
-                peers.add(new Peer(progress(id, known.voters().contains(member.address())), fitness(id), health.of(id), latencies.linksOf(id)));
+                peers.add(new Peer(
+                        progress(id, known.voters().contains(member.address())),
+                        fitness(id),
+                        health.of(id),
+                        latencies.linksOf(id)));
             }
         }
         boolean votes = known.voters().contains(context.config().me().address());
-        var self = new Observation.Self(role, node.term(), votes, node.durableIndex(), context.state().isDamaged(), levels);
+        var self = new Observation.Self(
+                role, node.term(), votes, node.durableIndex(), context.state().isDamaged(), levels);
         return new Observation(self, peers, lossyLinks, wishes);
     }
 
@@ -112,15 +118,20 @@ final class LeadershipObserver {
                 node.log(),
                 context.view().leadership(),
                 otherVoters(),
-                decision.health() == Observation.Health.HEALTHY && node.durableIndex() - context.state().appliedIndex() <= MAX_UNAPPLIED_TO_LEAD,
+                decision.health() == Observation.Health.HEALTHY
+                        && node.durableIndex() - context.state().appliedIndex() <= MAX_UNAPPLIED_TO_LEAD,
                 transport.transferNanos()));
     }
 
     /** Any thread may call this. */
     Fitness fitness(long id) {
-        long recentNanos = System.nanoTime() - context.config().electionTimeout().toNanos() / 4;
+        long recentNanos =
+                System.nanoTime() - context.config().electionTimeout().toNanos() / 4;
         boolean hasEntries = transport.matchedIndex(id) >= context.state().appliedIndex()
-                || transport.progress(id).filter(progress -> progress.hasAllCommittedAt(recentNanos)).isPresent();
+                || transport
+                        .progress(id)
+                        .filter(progress -> progress.hasAllCommittedAt(recentNanos))
+                        .isPresent();
         return new Fitness(
                 hasEntries && transport.answers(id),
                 latencies.canLead(id),
@@ -132,7 +143,8 @@ final class LeadershipObserver {
     private PeerProgress progress(long id, boolean votes) {
         return transport
                 .progress(id)
-                .map(link -> new PeerProgress(id, votes, transport.isUsable(id), link.matchedIndex(), link.lastActivityNanos()))
+                .map(link -> new PeerProgress(
+                        id, votes, transport.isUsable(id), link.matchedIndex(), link.lastActivityNanos()))
                 .orElseGet(() -> new PeerProgress(id, votes, false, 0, System.nanoTime()));
     }
 

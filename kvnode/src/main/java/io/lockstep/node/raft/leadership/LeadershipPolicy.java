@@ -2,18 +2,18 @@ package io.lockstep.node.raft.leadership;
 
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.leadership.Observation.Health;
-import io.lockstep.node.raft.leadership.ReplicationWatchdog.PeerProgress;
-import java.util.HashMap;
 import io.lockstep.node.raft.leadership.Observation.Peer;
 import io.lockstep.node.raft.leadership.Observation.Role;
-import io.lockstep.node.raft.timing.ProgressMonitor.Level;
+import io.lockstep.node.raft.leadership.ReplicationWatchdog.PeerProgress;
 import io.lockstep.node.raft.leadership.StallRules.Verdict;
 import io.lockstep.node.raft.leadership.StallRules.Voters;
 import io.lockstep.node.raft.leadership.StallRules.Work;
+import io.lockstep.node.raft.timing.ProgressMonitor.Level;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Rule.</b> The first {@link Reason} that applies, is due and has a target starts a transfer. Only one is in flight at a time. If a
  * rule of this member wants it, the target is the {@link Fitness fittest} voter that has just reported being healthy. Without such a
- * voter, the leader stays.
+ * voter, there is no transfer.
  *
  * <p>A transfer can fail, and JRaft refuses it while a configuration waits to be applied, as after each election. So a stalled member
- * whose healthy peers are a majority also <i>abstains</i>: it asks for no votes, and one election timeout later it <i>falls silent</i>,
+ * whose peers could elect a leader also <i>abstains</i>: it asks for no votes, and one election timeout later it <i>falls silent</i>,
  * which makes the others elect a leader.
  *
  * <p>This class has no clock, threads or I/O. {@link LeadershipDriver} calls it, and {@code LeadershipSimulationTest} checks it under
@@ -80,7 +80,8 @@ final class LeadershipPolicy {
             boolean asksHealth,
             List<Long> newLosses) {}
 
-    private static final long MIN_REPLICATION_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long MIN_REPLICATION_TIMEOUT_NANOS =
+            Duration.ofSeconds(10).toNanos();
 
     /** The reports of the others may name a member for this long after its death. */
     private static final long STALE_LINKS_NANOS = Duration.ofSeconds(7).toNanos();
@@ -108,13 +109,16 @@ final class LeadershipPolicy {
         Observation.Self self = seen.self();
         boolean leads = self.role() != Role.FOLLOWS;
         packetLoss.tick(leads, self.term(), nowNanos);
-        List<Long> newLosses =
-                seen.lossyLinks().stream().filter(id -> packetLoss.onLoss(id, nowNanos)).toList();
+        List<Long> newLosses = seen.lossyLinks().stream()
+                .filter(id -> packetLoss.onLoss(id, nowNanos))
+                .toList();
         List<Peer> voters = seen.otherVoters();
         Map<Work, Level> levels = levels(seen, voters);
-        stall = StallRules.judge(stall, levels, new Voters(voters.size() + (self.votes() ? 1 : 0), countHealthy(voters, nowNanos)));
+        stall = StallRules.judge(
+                stall, levels, new Voters(voters.size() + (self.votes() ? 1 : 0), countElectors(voters, nowNanos)));
         contentNanos = stall.handsOver() ? contentNanos : nowNanos;
-        List<PeerProgress> followers = leads ? seen.peers().stream().map(Peer::progress).toList() : List.of();
+        List<PeerProgress> followers =
+                leads ? seen.peers().stream().map(Peer::progress).toList() : List.of();
         ReplicationWatchdog.Verdict replication = watchdog.check(nowNanos, leads, self.lastIndex(), followers);
 
         Set<Reason> reasons = reasons(seen, replication);
@@ -131,10 +135,10 @@ final class LeadershipPolicy {
     }
 
     /**
-     * Counts the voters that could elect another leader. A voter behind a broken link can't report its health. It counts if a healthy one still reaches it, because otherwise a stalled
-     * leader would keep those two from electing one of themselves.
+     * Counts the other voters that could elect a new leader. A voter to which this member has lost its link can't report its health. It
+     * counts if a healthy voter still reports a link to it, once that report is too new to be from before a crash.
      */
-    private int countHealthy(List<Peer> voters, long nowNanos) {
+    private int countElectors(List<Peer> voters, long nowNanos) {
         Map<Long, Long> stillLost = new HashMap<>();
         int count = 0;
         for (Peer voter : voters) {
@@ -143,7 +147,9 @@ final class LeadershipPolicy {
                 stillLost.put(voter.id(), lostNanos);
             }
             boolean isReachedByOthers = nowNanos - lostNanos > STALE_LINKS_NANOS
-                    && voters.stream().anyMatch(other -> other.isHealthy() && other.links().contains(voter.id()));
+                    && voters.stream()
+                            .anyMatch(
+                                    other -> other.isHealthy() && other.links().contains(voter.id()));
             count += voter.health() != Health.UNFIT || isReachedByOthers ? 1 : 0;
         }
         lostAtNanos = stillLost;
@@ -197,7 +203,8 @@ final class LeadershipPolicy {
     }
 
     private static Optional<Long> fittest(Observation seen, Predicate<Peer> isEligible) {
-        Stream<Peer> reachable = seen.otherVoters().stream().filter(peer -> peer.progress().reachable());
+        Stream<Peer> reachable =
+                seen.otherVoters().stream().filter(peer -> peer.progress().reachable());
         return reachable
                 .filter(isEligible)
                 .max(Comparator.comparing(Peer::fitness, Fitness.ORDER))

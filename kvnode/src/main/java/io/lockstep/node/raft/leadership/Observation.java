@@ -1,9 +1,9 @@
 package io.lockstep.node.raft.leadership;
 
 import io.lockstep.node.raft.leadership.LeadershipPolicy.Reason;
-import io.lockstep.node.raft.timing.ProgressMonitor.Level;
 import io.lockstep.node.raft.leadership.ReplicationWatchdog.PeerProgress;
 import io.lockstep.node.raft.leadership.StallRules.Work;
+import io.lockstep.node.raft.timing.ProgressMonitor.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,11 +58,14 @@ record Observation(Self self, List<Peer> peers, Set<Long> lossyLinks, Map<Reason
     }
 
     boolean reaches(long memberId) {
-        return peers.stream().anyMatch(peer -> peer.id() == memberId && peer.progress().reachable());
+        return peers.stream()
+                .anyMatch(peer -> peer.id() == memberId && peer.progress().reachable());
     }
 
     boolean reachesMajority() {
-        long reached = otherVoters().stream().filter(peer -> peer.progress().reachable()).count();
+        long reached = otherVoters().stream()
+                .filter(peer -> peer.progress().reachable())
+                .count();
         return 2 * (reached + 1) > voters();
     }
 }

@@ -1,14 +1,14 @@
 package io.lockstep.node.raft.leadership;
 
-import io.lockstep.node.raft.PeerMessenger;
-import java.util.Objects;
-import io.lockstep.node.raft.leadership.Observation.Health;
-import com.google.common.collect.ImmutableBiMap;
 import com.google.common.collect.BiMap;
+import com.google.common.collect.ImmutableBiMap;
 import com.google.protobuf.ByteString;
+import io.lockstep.node.raft.PeerMessenger;
+import io.lockstep.node.raft.leadership.Observation.Health;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,7 +64,8 @@ final class PeerHealth {
             if (asked.add(member)) {
                 messenger.call(member, KIND, ByteString.EMPTY, timeout).whenComplete((answer, failure) -> {
                     // A release before 0.3.0 has no handler. It responds, so it counts as healthy.
-                    Health assumed = failure != null && PeerMessenger.lacksHandler(failure) ? Health.HEALTHY : Health.UNFIT;
+                    Health assumed =
+                            failure != null && PeerMessenger.lacksHandler(failure) ? Health.HEALTHY : Health.UNFIT;
                     latest.put(member, failure == null ? PAYLOADS.inverse().getOrDefault(answer, assumed) : assumed);
                     asked.remove(member);
                 });

@@ -1,6 +1,5 @@
 package io.lockstep.node.raft.leadership;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,7 +80,8 @@ final class ReplicationWatchdog {
     }
 
     private Verdict verdictOn(long stuckId, long nowNanos, List<PeerProgress> peers) {
-        boolean hasTransferee = peers.stream().anyMatch(peer -> peer.votes() && peer.reachable() && !isStuck(peer, nowNanos));
+        boolean hasTransferee =
+                peers.stream().anyMatch(peer -> peer.votes() && peer.reachable() && !isStuck(peer, nowNanos));
         return hasTransferee && nowNanos - healthyNanos <= timeoutNanos
                 ? new Verdict.HandOver(stuckId)
                 : new Verdict.Stop(stuckId);

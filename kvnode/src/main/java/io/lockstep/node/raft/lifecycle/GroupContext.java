@@ -17,5 +17,4 @@ public record GroupContext(
         GroupLifecycle lifecycle,
         LeaderAndMembersView view,
         Executor background,
-        GroupTimers timers) {
-}
+        GroupTimers timers) {}

@@ -1,11 +1,11 @@
 package io.lockstep.node.raft.lifecycle;
 
-import io.lockstep.node.raft.FatalErrorListener;
-import io.lockstep.node.raft.jraft.RaftNode;
-import io.lockstep.node.raft.RaftStartException;
 import com.google.common.base.Throwables;
 import io.lockstep.node.base.admission.HeapTooSmallException;
 import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.raft.FatalErrorListener;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.jraft.RaftNode;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

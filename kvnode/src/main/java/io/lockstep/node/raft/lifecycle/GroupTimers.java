@@ -1,7 +1,7 @@
 package io.lockstep.node.raft.lifecycle;
 
-import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.raft.PeerMember;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
  * @param watchdog never waits for JRaft's lock, which is held while a vote is written, nor for a disk
  * @param failover may wait for that lock
  */
-public record GroupTimers(ScheduledExecutorService watchdog, ScheduledExecutorService failover) implements AutoCloseable {
+public record GroupTimers(ScheduledExecutorService watchdog, ScheduledExecutorService failover)
+        implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTimers.class);
 
     public static GroupTimers of(PeerMember self) {
@@ -31,7 +32,8 @@ public record GroupTimers(ScheduledExecutorService watchdog, ScheduledExecutorSe
 
     /** @param failure the line that is logged if the task throws; it is repeated all the same */
     public static void repeat(ScheduledExecutorService timer, long millis, String failure, Runnable task) {
-        timer.scheduleWithFixedDelay(DaemonThreads.loggingFailure(LOG, failure, task), 0, millis, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(
+                DaemonThreads.loggingFailure(LOG, failure, task), 0, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Does not interrupt the failover's thread, which may be writing a vote. */

@@ -1,12 +1,12 @@
 package io.lockstep.node.raft.lifecycle;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.LeadershipListener;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.timing.StepTracker;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.lockstep.node.raft.transport.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,6 +1,5 @@
 package io.lockstep.node.raft.log;
 
-import java.util.function.Function;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -11,6 +10,7 @@ import io.lockstep.node.raft.timing.StepTracker;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Gives JRaft the guarded storages. One per node. */

@@ -1,9 +1,5 @@
 package io.lockstep.node.raft.snapshot;
 
-import io.lockstep.node.raft.lifecycle.GroupContext;
-import io.lockstep.node.raft.lifecycle.LeaderAndMembersView;
-import io.lockstep.node.raft.PeerMember;
-import io.lockstep.node.raft.jraft.RaftNode;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -11,6 +7,10 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.jraft.RaftNode;
+import io.lockstep.node.raft.lifecycle.GroupContext;
+import io.lockstep.node.raft.lifecycle.LeaderAndMembersView;
 import io.lockstep.node.raft.transport.PeerTransport;
 import java.io.IOException;
 import java.nio.file.Path;

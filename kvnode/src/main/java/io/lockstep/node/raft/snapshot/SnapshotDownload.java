@@ -1,9 +1,9 @@
 package io.lockstep.node.raft.snapshot;
 
-import io.lockstep.node.raft.RaftLimits;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.raft.RaftLimits;
 import io.lockstep.proto.file.FreeSpace;
 import io.lockstep.proto.peer.SnapshotFile;
 import io.lockstep.proto.peer.SnapshotManifest;

@@ -18,6 +18,9 @@ import java.util.concurrent.TimeUnit;
  * any member      a connection    2 s        lost CPU time at either end (3 s), or congestion of that link (3 s)
  * </pre>
  *
+ * <p>The figures in brackets are the most that each cause adds. Lost CPU time adds as much as was lost, and two thirds of it are forgotten
+ * in each second. A member's own pause counts as lost time, but a single pause of another member hardly does.
+ *
  * <p>A longer timeout only delays an election; no read relies on one. Each call computes its result anew, because after a pause JRaft's
  * timers may run before any of ours. This class has no clock or I/O, and any thread may call it.
  */

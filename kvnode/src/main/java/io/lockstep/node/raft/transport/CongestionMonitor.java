@@ -1,8 +1,8 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.raft.timing.CongestionRule;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.timing.CongestionRule;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,5 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.proto.peer.CallReply;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
@@ -15,6 +14,7 @@ import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import io.lockstep.proto.peer.Call;
+import io.lockstep.proto.peer.CallReply;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.HelloReply;
 import io.lockstep.proto.peer.Lane;

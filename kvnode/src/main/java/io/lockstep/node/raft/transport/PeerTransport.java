@@ -1,6 +1,5 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.raft.timing.Timeouts;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.Message;
 import io.lockstep.node.base.admission.MemoryPlan;
@@ -13,6 +12,7 @@ import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.timing.CpuPressure;
+import io.lockstep.node.raft.timing.Timeouts;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import io.lockstep.proto.peer.Lane;
@@ -163,7 +163,8 @@ public final class PeerTransport implements AutoCloseable {
         this.clientCalls = calls.on(Lane.CLIENTS);
         this.inbound = new InboundRouter(calls, linksByMember::get, stallFilter, metrics);
         this.loops = new EventLoops(EVENT_LOOPS, name);
-        this.probe = new RefusalProbe(loops, dialer.tls(), config.electionTimeout().dividedBy(3));
+        this.probe =
+                new RefusalProbe(loops, dialer.tls(), config.electionTimeout().dividedBy(3));
         this.allowlist = new PeerAllowlist(config.me(), config.cluster().members());
         this.handshake = new Handshake(config, allowlist, checks.guests(), checks.verifier());
         try {
@@ -252,7 +253,9 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Returns for how long a large request of this member has been arriving at a peer; 0 if there is none. */
     public long transferNanos() {
-        return linksByMember.values().stream().mapToLong(PeerLink::transferNanos).reduce(0, Math::max);
+        return linksByMember.values().stream()
+                .mapToLong(PeerLink::transferNanos)
+                .reduce(0, Math::max);
     }
 
     public Timeouts timeouts() {

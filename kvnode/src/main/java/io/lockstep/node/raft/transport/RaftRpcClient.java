@@ -1,6 +1,5 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.raft.timing.CongestionRule;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -13,6 +12,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
+import io.lockstep.node.raft.timing.CongestionRule;
 import io.lockstep.proto.peer.Lane;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

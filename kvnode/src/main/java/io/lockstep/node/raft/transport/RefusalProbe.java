@@ -72,7 +72,8 @@ final class RefusalProbe {
             for (InetAddress host : InetAddress.getAllByName(peer.host())) {
                 for (int attempt = 0; attempt < REFUSALS; attempt++) {
                     InetSocketAddress address = new InetSocketAddress(host, peer.port());
-                    all = all.thenCompose(refused -> refused ? isRefused(address) : CompletableFuture.completedFuture(false));
+                    all = all.thenCompose(
+                            refused -> refused ? isRefused(address) : CompletableFuture.completedFuture(false));
                 }
             }
             return all;
@@ -83,10 +84,12 @@ final class RefusalProbe {
 
     private CompletableFuture<Boolean> isRefused(InetSocketAddress address) {
         CompletableFuture<Boolean> refused = new CompletableFuture<>();
-        ChannelFuture connecting = loops.bootstrap().handler(new Greeter(refused)).connect(address);
+        ChannelFuture connecting =
+                loops.bootstrap().handler(new Greeter(refused)).connect(address);
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                refused.complete(done.cause() instanceof ConnectException && !(done.cause() instanceof ConnectTimeoutException));
+                refused.complete(
+                        done.cause() instanceof ConnectException && !(done.cause() instanceof ConnectTimeoutException));
             }
         });
         return refused.completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)

@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.intake;
 
-import java.util.function.BooleanSupplier;
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -20,6 +19,7 @@ import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.range.PageHeader;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -125,7 +125,9 @@ public final class CallAdmissionChecks {
      * Go's client rarely sees this error, and gives up its watch, lease or lock for good.
      */
     private void requireLeaderIfAsked(Metadata metadata, boolean waitsForElection) {
-        if (needsLeader(metadata) && status.leaderId() == 0 && (!waitsForElection || isElectionOverdue.getAsBoolean())) {
+        if (needsLeader(metadata)
+                && status.leaderId() == 0
+                && (!waitsForElection || isElectionOverdue.getAsBoolean())) {
             throw new KvException.Failed(KvError.NO_LEADER);
         }
     }

@@ -1,14 +1,14 @@
 package io.lockstep.node.raft.group;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMessenger;
 import io.lockstep.node.raft.RaftLeadership;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.proto.peer.Committed;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,9 +1,5 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.jraft.GroupExecutor;
-import io.lockstep.node.raft.jraft.JvmRaftGroupRegistry;
-import io.lockstep.node.raft.RaftLimits;
-import io.lockstep.node.raft.RaftStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,7 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.RaftLimits;
+import io.lockstep.node.raft.RaftStatus;
 import io.lockstep.node.raft.group.TestCluster.Member;
+import io.lockstep.node.raft.jraft.GroupExecutor;
+import io.lockstep.node.raft.jraft.JvmRaftGroupRegistry;
 import io.lockstep.node.raft.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,11 +1,11 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.RaftLeadership;
-import io.lockstep.node.raft.RaftStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.base.loops.EventLoops;
+import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.raft.RaftStatus;
 import io.lockstep.node.raft.group.TestCluster.Member;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,7 +80,9 @@ class LeadershipTest {
             long lastIndex = group.status().lastLogIndex();
             leader.stop();
             assertThat(group.leadership().term()).isEqualTo(term + 1);
-            assertThat(group.heardCommitIndex()).as("the successor's commit index").isGreaterThan(lastIndex);
+            assertThat(group.heardCommitIndex())
+                    .as("the successor's commit index")
+                    .isGreaterThan(lastIndex);
         }
     }
 

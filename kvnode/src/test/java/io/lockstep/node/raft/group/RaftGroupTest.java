@@ -1,10 +1,10 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.RaftLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import io.lockstep.node.raft.RaftLimits;
 import io.lockstep.node.raft.group.TestCluster.Member;
 import io.lockstep.node.raft.transport.LateRequest;
 import java.nio.file.Path;

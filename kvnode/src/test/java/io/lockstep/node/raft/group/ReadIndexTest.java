@@ -1,15 +1,15 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.GroupMembers;
-import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.PeerMember;
-import io.lockstep.node.raft.PeerMessenger;
-import io.lockstep.node.raft.RaftLeadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.GroupMembers;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.PeerMessenger;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.proto.peer.Term;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.jraft.JvmRaftGroupRegistry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.raft.group.TestCluster.Member;
+import io.lockstep.node.raft.jraft.JvmRaftGroupRegistry;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,8 +1,5 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.jraft.JRaftInternals;
-import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.jraft.SlowDiskElectionNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.NodeManager;
@@ -13,6 +10,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.storage.io.ProtoBufFile;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
+import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.jraft.JRaftInternals;
+import io.lockstep.node.raft.jraft.SlowDiskElectionNode;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
 import io.lockstep.node.raft.transport.PeerIds;
 import java.io.IOException;

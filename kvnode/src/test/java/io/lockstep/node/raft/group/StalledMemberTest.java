@@ -1,15 +1,15 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.LeadershipListener;
-import io.lockstep.node.raft.MemberChange;
-import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.RaftCallbacks;
-import io.lockstep.node.raft.RaftMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.lockstep.node.base.loops.TestLoops;
+import io.lockstep.node.raft.LeadershipListener;
+import io.lockstep.node.raft.MemberChange;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.RaftCallbacks;
+import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.group.TestCluster.Member;
 import io.lockstep.node.raft.latency.SlowPart;
 import java.nio.file.Path;

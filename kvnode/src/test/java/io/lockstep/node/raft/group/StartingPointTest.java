@@ -1,9 +1,9 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.RaftLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.node.raft.RaftLimits;
 import io.lockstep.node.raft.group.TestCluster.Member;
 import io.lockstep.node.raft.snapshot.SnapshotFiles;
 import java.nio.file.Path;

@@ -1,15 +1,15 @@
 package io.lockstep.node.raft.group;
 
-import io.lockstep.node.raft.bootstrap.BootstrapProtocol;
-import io.lockstep.node.raft.jraft.JRaftSystemProperties;
-import io.lockstep.node.raft.RaftStartException;
 import static io.lockstep.node.raft.group.GroupSafetyTest.deleteTree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.base.loops.TestLoops;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.bootstrap.BootstrapProtocol;
 import io.lockstep.node.raft.group.TestCluster.Member;
+import io.lockstep.node.raft.jraft.JRaftSystemProperties;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -1,5 +1,10 @@
 package io.lockstep.node.raft.group;
 
+import static org.awaitility.Awaitility.await;
+
+import io.lockstep.node.base.loops.TestLoops;
+import io.lockstep.node.boot.ports.TestPortAllocator;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.LeadershipListener;
 import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerAddress;
@@ -12,11 +17,6 @@ import io.lockstep.node.raft.RaftLimits;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.RaftStatus;
-import static org.awaitility.Awaitility.await;
-
-import io.lockstep.node.base.loops.TestLoops;
-import io.lockstep.node.boot.ports.TestPortAllocator;
-import io.lockstep.node.error.KvException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.timing.StepTracker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +7,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.timing.StepTracker;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

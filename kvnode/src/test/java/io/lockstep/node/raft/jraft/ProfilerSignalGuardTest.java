@@ -1,10 +1,10 @@
 package io.lockstep.node.raft.jraft;
 
-import io.lockstep.node.raft.group.TestCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lockstep.node.raft.group.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -47,7 +47,8 @@ final class LeadershipRun {
         long seconds = 0;
         for (SimulatedFault fault : faults) {
             boolean isSlowed = fault.kind().disables
-                    && faults.stream().anyMatch(other -> other.kind() == Kind.SHORT_OF_CPU && other.member() == fault.member());
+                    && faults.stream()
+                            .anyMatch(other -> other.kind() == Kind.SHORT_OF_CPU && other.member() == fault.member());
             seconds += (isSlowed ? 5L : 1L) * fault.kind().graceSeconds;
         }
         return 1_000 * seconds;
@@ -56,7 +57,8 @@ final class LeadershipRun {
     /** @throws AssertionError with the faults and the history, if an invariant is violated */
     LeadershipRun check() {
         long lastChange = cluster.faults.stream()
-                .mapToLong(fault -> fault.untilMillis() == SimulatedFault.NEVER ? fault.fromMillis() : fault.untilMillis())
+                .mapToLong(
+                        fault -> fault.untilMillis() == SimulatedFault.NEVER ? fault.fromMillis() : fault.untilMillis())
                 .max()
                 .orElseThrow();
         long restsAt = lastChange + RECOVERY_MILLIS + graceMillis;
@@ -74,7 +76,10 @@ final class LeadershipRun {
     }
 
     long term() {
-        return cluster.members.stream().mapToLong(member -> member.raft.term).max().orElseThrow();
+        return cluster.members.stream()
+                .mapToLong(member -> member.raft.term)
+                .max()
+                .orElseThrow();
     }
 
     private void checkWrites(boolean isAble) {
@@ -86,7 +91,10 @@ final class LeadershipRun {
 
     private void checkFirstLeader() {
         mayLoseTerm |= majorities.stream().noneMatch(set -> (set & 1) == 1 && isHealthyAndConnected(set))
-                || cluster.faults.stream().anyMatch(fault -> fault.member() == 1 && fault.kind().movesLeadership() && cluster.now >= fault.fromMillis());
+                || cluster.faults.stream()
+                        .anyMatch(fault -> fault.member() == 1
+                                && fault.kind().movesLeadership()
+                                && cluster.now >= fault.fromMillis());
         require(mayLoseTerm || (term() == 1 && cluster.member(1).raft.leads()), "a healthy leader loses its term");
     }
 
@@ -101,8 +109,11 @@ final class LeadershipRun {
             notTransferringAt[member.id] = cluster.now;
         }
         lonelyMillis = Math.max(lonelyMillis, cluster.now - supportedAt[member.id]);
-        transferMillis = Math.max(transferMillis, cluster.now - Math.max(notTransferringAt[member.id], member.raft.transferBeganAt));
-        require(lonelyMillis <= STEP_DOWN_MILLIS + (slowsVoters() ? 3_500 : 0), "a leader without a majority keeps its role");
+        transferMillis = Math.max(
+                transferMillis, cluster.now - Math.max(notTransferringAt[member.id], member.raft.transferBeganAt));
+        require(
+                lonelyMillis <= STEP_DOWN_MILLIS + (slowsVoters() ? 3_500 : 0),
+                "a leader without a majority keeps its role");
         require(transferMillis <= STEP_DOWN_MILLIS, "a transfer blocks writes for too long");
         require(!member.driver.choseStalledTarget, "a transfer goes to a stalled member");
     }
@@ -112,7 +123,8 @@ final class LeadershipRun {
         return cluster.faults.stream()
                 .anyMatch(fault -> fault.kind() == Kind.PAUSE
                         || fault.kind() == Kind.SHORT_OF_CPU
-                        || (fault.kind() == Kind.THIN_LINK && Math.max(fault.member(), fault.other()) <= cluster.voters));
+                        || (fault.kind() == Kind.THIN_LINK
+                                && Math.max(fault.member(), fault.other()) <= cluster.voters));
     }
 
     private boolean isRunning(int id) {
@@ -149,7 +161,13 @@ final class LeadershipRun {
     private void require(boolean holds, String violation) {
         if (!holds) {
             throw new AssertionError("%s at %d ms; seed %d, %d voters, %s%n%s"
-                    .formatted(violation, cluster.now, seed, cluster.voters, cluster.faults, String.join("\n", cluster.history)));
+                    .formatted(
+                            violation,
+                            cluster.now,
+                            seed,
+                            cluster.voters,
+                            cluster.faults,
+                            String.join("\n", cluster.history)));
         }
     }
 }

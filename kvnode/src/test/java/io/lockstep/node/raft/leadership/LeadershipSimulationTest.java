@@ -14,12 +14,16 @@ import org.junit.jupiter.api.Test;
  * invariants. The named pairs have tighter bounds. {@code -Dleadership.seeds=100000} runs more seeds.
  */
 class LeadershipSimulationTest {
-    private static final int SEEDS = Integer.getInteger("leadership.seeds", Boolean.getBoolean("lockstep.soak") ? 100_000 : 1_000);
+    private static final int SEEDS =
+            Integer.getInteger("leadership.seeds", Boolean.getBoolean("lockstep.soak") ? 100_000 : 1_000);
     private static final int SEEDS_OF_A_PAIR = 30;
 
     @Test
     void twoRandomFaults_keepAllInvariants() {
-        assertThat(LongStream.range(0, SEEDS).parallel().filter(seed -> randomRun(seed).check().term() > 1).count())
+        assertThat(LongStream.range(0, SEEDS)
+                        .parallel()
+                        .filter(seed -> randomRun(seed).check().term() > 1)
+                        .count())
                 .as("runs in which leadership has moved")
                 .isBetween(SEEDS / 5L, SEEDS * 4 / 5L);
     }
@@ -39,21 +43,29 @@ class LeadershipSimulationTest {
     @Test
     void leader_withoutVotersButWithACongestedLearner_stepsDown() {
         var faults = List.of(
-                fault(Kind.THIN_LINK, 1, 4, 1_000, NEVER), fault(Kind.CRASH, 2, 0, 4_000, NEVER), fault(Kind.CRASH, 3, 0, 4_000, NEVER));
+                fault(Kind.THIN_LINK, 1, 4, 1_000, NEVER),
+                fault(Kind.CRASH, 2, 0, 4_000, NEVER),
+                fault(Kind.CRASH, 3, 0, 4_000, NEVER));
         assertThat(new LeadershipRun(3, faults, 0).check().lonelyMillis).isBetween(500L, 1_500L);
     }
 
     @Test
     void transfer_thatFailsWhileCpuIsShort_blocksWritesForOneTimeout() {
         var faults = List.of(
-                fault(Kind.SHORT_OF_CPU, 1, 0, 1_000, NEVER), fault(Kind.PAUSE, 2, 0, 3_000, NEVER), fault(Kind.OPERATOR, 1, 2, 3_500, NEVER));
+                fault(Kind.SHORT_OF_CPU, 1, 0, 1_000, NEVER),
+                fault(Kind.PAUSE, 2, 0, 3_000, NEVER),
+                fault(Kind.OPERATOR, 1, 2, 3_500, NEVER));
         assertThat(new LeadershipRun(3, faults, 0).check().transferMillis).isBetween(900L, 1_500L);
     }
 
     @Test
     void leader_thatHasLostAReplicator_skipsAStalledVoter() {
-        assertThat(runs(5, fault(Kind.STUCK_APPLY, 2, 0, 1_000, NEVER), fault(Kind.LOST_REPLICATOR, 1, 5, 1_000, NEVER)))
-                .allSatisfy(run -> assertThat(run.cluster.member(3).raft.leads()).isTrue());
+        assertThat(runs(
+                        5,
+                        fault(Kind.STUCK_APPLY, 2, 0, 1_000, NEVER),
+                        fault(Kind.LOST_REPLICATOR, 1, 5, 1_000, NEVER)))
+                .allSatisfy(
+                        run -> assertThat(run.cluster.member(3).raft.leads()).isTrue());
     }
 
     @Test

@@ -52,7 +52,8 @@ final class SimulatedCluster {
         }
         members.forEach(SimulatedMember::start);
         member(1).raft.standForElection();
-        faults.forEach(fault -> at(fault.fromMillis(), () -> member(fault.member()).onFault(fault)));
+        faults.forEach(
+                fault -> at(fault.fromMillis(), () -> member(fault.member()).onFault(fault)));
     }
 
     SimulatedMember member(long id) {
@@ -145,7 +146,9 @@ final class SimulatedCluster {
     }
 
     boolean isCut(int one, int other, long time) {
-        return had(Kind.ISOLATION, one, time) || had(Kind.ISOLATION, other, time) || hadLink(Kind.CUT_LINK, one, other, time);
+        return had(Kind.ISOLATION, one, time)
+                || had(Kind.ISOLATION, other, time)
+                || hadLink(Kind.CUT_LINK, one, other, time);
     }
 
     /** Whether a member still has a connection to a peer, which it drops after a silence. */

@@ -1,21 +1,21 @@
 package io.lockstep.node.raft.leadership;
 
-import io.lockstep.node.raft.timing.ProgressMonitor;
-import io.lockstep.node.raft.leadership.Observation.Health;
-import java.util.Collections;
 import static io.lockstep.node.raft.leadership.SimulatedCluster.MILLI;
 
 import io.lockstep.node.raft.leadership.LeadershipPolicy.Decision;
 import io.lockstep.node.raft.leadership.LeadershipPolicy.Reason;
 import io.lockstep.node.raft.leadership.LeadershipPolicy.Transfer;
+import io.lockstep.node.raft.leadership.Observation.Health;
 import io.lockstep.node.raft.leadership.Observation.Peer;
-import io.lockstep.node.raft.timing.ProgressMonitor.Level;
 import io.lockstep.node.raft.leadership.ReplicationWatchdog.PeerProgress;
 import io.lockstep.node.raft.leadership.SimulatedCluster.Channel;
 import io.lockstep.node.raft.leadership.SimulatedFault.Kind;
 import io.lockstep.node.raft.leadership.StallRules.Work;
+import io.lockstep.node.raft.timing.ProgressMonitor;
+import io.lockstep.node.raft.timing.ProgressMonitor.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -87,7 +87,8 @@ final class SimulatedDriver {
         levels.put(Work.APPLY, apply.tick(stepCounter(Kind.STUCK_APPLY), false));
         if (ticks % 10 == 1) {
             for (int voter : self.otherVoterIds) {
-                canLead[voter] = cluster.isConnected(self.id, voter) && cluster.member(voter).driver.health == Health.HEALTHY;
+                canLead[voter] =
+                        cluster.isConnected(self.id, voter) && cluster.member(voter).driver.health == Health.HEALTHY;
                 links.set(voter, linksOf(voter));
             }
         }
@@ -131,7 +132,9 @@ final class SimulatedDriver {
             start(transfer);
         }
         boolean knowsSuccessor = stopsAt != Long.MAX_VALUE && raft.leaderId != 0 && !raft.leads();
-        if (cluster.now >= stopsAt || knowsSuccessor || decision.replication() instanceof ReplicationWatchdog.Verdict.Stop) {
+        if (cluster.now >= stopsAt
+                || knowsSuccessor
+                || decision.replication() instanceof ReplicationWatchdog.Verdict.Stop) {
             self.end();
         }
     }
@@ -139,8 +142,11 @@ final class SimulatedDriver {
     private void start(Transfer transfer) {
         cluster.note(self.id, "transfers to " + transfer.target() + " for " + transfer.reason());
         boolean isFree = transfer.reason() != Reason.STOP && transfer.reason() != Reason.OPERATOR;
-        choseStalledTarget |= isFree && cluster.member(transfer.target()).driver.levels.containsValue(Level.HUNG);
-        choseStalledTarget |= isFree && cluster.member(transfer.target()).abstains() && !cluster.has(Kind.PAUSE, (int) transfer.target());
+        choseStalledTarget |=
+                isFree && cluster.member(transfer.target()).driver.levels.containsValue(Level.HUNG);
+        choseStalledTarget |= isFree
+                && cluster.member(transfer.target()).abstains()
+                && !cluster.has(Kind.PAUSE, (int) transfer.target());
         wishes.remove(Reason.SLOW); // the rule then leaves leadership alone for minutes
         raft.transferTo((int) transfer.target());
     }
@@ -169,7 +175,8 @@ final class SimulatedDriver {
             }
         }
         boolean isDamaged = cluster.has(Kind.DAMAGE, self.id);
-        var own = new Observation.Self(raft.role(), raft.term, self.id <= cluster.voters, raft.position, isDamaged, levels);
+        var own = new Observation.Self(
+                raft.role(), raft.term, self.id <= cluster.voters, raft.position, isDamaged, levels);
         return new Observation(own, peers, lossyLinks, wishes);
     }
 
@@ -182,7 +189,8 @@ final class SimulatedDriver {
 
     private Peer peer(int id) {
         long matched = raft.matched[id];
-        var progress = new PeerProgress(id, id <= cluster.voters, cluster.isConnected(self.id, id), matched, raft.entriesSentAt[id] * MILLI);
+        var progress = new PeerProgress(
+                id, id <= cluster.voters, cluster.isConnected(self.id, id), matched, raft.entriesSentAt[id] * MILLI);
         boolean keepsUp = raft.position - matched <= 3 && self.answers(id);
         var fitness = new Fitness(keepsUp, canLead[id], !self.reportsShortage(id), 60, matched);
         boolean hasReported = askedAt[id] >= Math.max(asksSince, cluster.now - 2_000);

@@ -1,8 +1,8 @@
 package io.lockstep.node.raft.leadership;
 
-import io.lockstep.node.raft.RaftConfig;
 import static io.lockstep.node.raft.leadership.SimulatedCluster.MILLI;
 
+import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.leadership.FailoverRules.Contact;
 import io.lockstep.node.raft.leadership.FailoverRules.Moment;
 import io.lockstep.node.raft.leadership.SimulatedCluster.Channel;
@@ -32,7 +32,8 @@ final class SimulatedMember implements Timeouts.Signals {
     private final List<CongestionRule> asLeader;
     private final List<CongestionRule> asFollower;
     private final FailoverRules rules;
-    private final LeaderSilence silence = new LeaderSilence(TIMING.electionTimeout().toNanos(), 0);
+    private final LeaderSilence silence =
+            new LeaderSilence(TIMING.electionTimeout().toNanos(), 0);
     private long heardAt;
     private long heardTerm;
     private int heardId;
@@ -41,7 +42,9 @@ final class SimulatedMember implements Timeouts.Signals {
     SimulatedMember(SimulatedCluster cluster, int id) {
         this.cluster = cluster;
         this.id = id;
-        this.otherVoterIds = IntStream.rangeClosed(1, cluster.voters).filter(voter -> voter != id).toArray();
+        this.otherVoterIds = IntStream.rangeClosed(1, cluster.voters)
+                .filter(voter -> voter != id)
+                .toArray();
         this.otherVoters = Arrays.stream(otherVoterIds).asLongStream().boxed().toList();
         this.asLeader = newRules(cluster.voters + 2);
         this.asFollower = newRules(cluster.voters + 2);
@@ -177,11 +180,12 @@ final class SimulatedMember implements Timeouts.Signals {
 
     private void scheduleTurn() {
         int number = ++turnNumber;
-        rules.nextTurnNanos(moment()).ifPresent(nanos -> after(Math.max(0, nanos / MILLI - cluster.now), () -> {
-            if (number == turnNumber) {
-                askIfDue();
-            }
-        }));
+        rules.nextTurnNanos(moment())
+                .ifPresent(nanos -> after(Math.max(0, nanos / MILLI - cluster.now), () -> {
+                    if (number == turnNumber) {
+                        askIfDue();
+                    }
+                }));
     }
 
     void expireLostLeader() {
@@ -205,7 +209,9 @@ final class SimulatedMember implements Timeouts.Signals {
     }
 
     boolean reportsShortage(long peer) {
-        return peer != 0 && cluster.had(Kind.SHORT_OF_CPU, (int) peer, cluster.now - 1_000) && cluster.isConnected(id, (int) peer);
+        return peer != 0
+                && cluster.had(Kind.SHORT_OF_CPU, (int) peer, cluster.now - 1_000)
+                && cluster.isConnected(id, (int) peer);
     }
 
     @Override
@@ -223,7 +229,7 @@ final class SimulatedMember implements Timeouts.Signals {
                 millis = Math.max(millis, paused * Math.exp((fault.untilMillis() - cluster.now) / 1e3));
             }
         }
-        return (long) millis * MILLI;
+        return Math.round(millis) * MILLI;
     }
 
     @Override

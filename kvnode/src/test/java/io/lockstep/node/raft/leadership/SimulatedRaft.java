@@ -23,6 +23,7 @@ final class SimulatedRaft {
     int leaderId;
     /** The term and the index of the last entry, in one number that orders logs as Raft does. */
     long position;
+
     long transferBeganAt;
     /** The peer to which this leader sends no more entries, or 0. */
     int lostReplicator;
@@ -250,7 +251,10 @@ final class SimulatedRaft {
             long itsTerm = peer.raft.term;
             cluster.send(to, id, channel, () -> {
                 self.onAppendResponse(to, channel);
-                if (isCurrent(sentTerm, itsTerm) && leads() && itsTerm == term && (isStored || channel == Channel.CONTROL)) {
+                if (isCurrent(sentTerm, itsTerm)
+                        && leads()
+                        && itsTerm == term
+                        && (isStored || channel == Channel.CONTROL)) {
                     answeredAt[to] = Math.max(answeredAt[to], sentAt);
                     onMatch(to, isStored ? sentPosition : 0);
                 }
@@ -278,7 +282,10 @@ final class SimulatedRaft {
 
     private void onMatch(int peer, long itsPosition) {
         matched[peer] = Math.max(matched[peer], itsPosition);
-        if (itsPosition > committed && isMajority(Arrays.stream(self.otherVoterIds).filter(voter -> matched[voter] >= itsPosition).count())) {
+        if (itsPosition > committed
+                && isMajority(Arrays.stream(self.otherVoterIds)
+                        .filter(voter -> matched[voter] >= itsPosition)
+                        .count())) {
             committed = itsPosition;
             boolean isApplied = !cluster.has(Kind.HUNG_DISK, id) && !cluster.has(Kind.STUCK_APPLY, id);
             cluster.committedAt = isApplied ? cluster.now : cluster.committedAt;

@@ -2,10 +2,10 @@ package io.lockstep.node.raft.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.raft.timing.ProgressMonitor.Level;
 import io.lockstep.node.raft.leadership.StallRules.Verdict;
 import io.lockstep.node.raft.leadership.StallRules.Voters;
 import io.lockstep.node.raft.leadership.StallRules.Work;
+import io.lockstep.node.raft.timing.ProgressMonitor.Level;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.lockstep.node.raft.snapshot;
 
-import io.lockstep.node.raft.RaftLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.raft.RaftLimits;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

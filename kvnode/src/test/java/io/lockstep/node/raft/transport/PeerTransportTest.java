@@ -1,6 +1,5 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.base.tls.PortTlsContexts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +11,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.base.loops.TestLoops;
+import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -402,7 +402,10 @@ class PeerTransportTest {
         PeerTransport called = start(two, 7, List.of(one, two), good);
         await().atMost(TIMEOUT).until(() -> caller.isUsable(2) && called.isUsable(1));
         RefusalProbe probe = new RefusalProbe(TestLoops.CLIENTS, PortTlsContexts.ofMembers(good.member()), TIMEOUT);
-        assertThat(probe.isRefused(two.address())).as("a living port with TLS").succeedsWithin(TIMEOUT.dividedBy(2)).isEqualTo(false);
+        assertThat(probe.isRefused(two.address()))
+                .as("a living port with TLS")
+                .succeedsWithin(TIMEOUT.dividedBy(2))
+                .isEqualTo(false);
         caller.close();
         open.remove(caller);
         for (PeerTls wrong : java.util.Arrays.asList(stranger, null)) {

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class RaftNodeOptionsTest {
     private static final String OPTIONS = "com.alipay.sofa.jraft.option.NodeOptions";
     private static final JavaClasses JRAFT = new ClassFileImporter()
-            .importPackages("com.alipay.sofa.jraft.core", "com.alipay.sofa.jraft.rpc.impl", "com.alipay.sofa.jraft.storage");
+            .importPackages(
+                    "com.alipay.sofa.jraft.core", "com.alipay.sofa.jraft.rpc.impl", "com.alipay.sofa.jraft.storage");
 
     @Test
     void electionTimeout_isReadByTheKnownMethods() {
@@ -37,7 +38,8 @@ class RaftNodeOptionsTest {
     private static Stream<String> callersOf(String getter) {
         return JRAFT.stream()
                 .flatMap(type -> type.getMethodCallsFromSelf().stream())
-                .filter(call -> call.getTargetOwner().getName().equals(OPTIONS) && call.getName().equals(getter))
+                .filter(call -> call.getTargetOwner().getName().equals(OPTIONS)
+                        && call.getName().equals(getter))
                 .map(call -> call.getOrigin().getName());
     }
 }

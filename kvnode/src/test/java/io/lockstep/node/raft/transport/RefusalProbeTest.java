@@ -1,8 +1,8 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.base.loops.TestLoops;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.base.loops.TestLoops;
 import io.lockstep.node.raft.PeerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -60,7 +60,9 @@ class RefusalProbeTest {
         var refused = probe(20_000);
         for (int connection = 0; connection < 2; connection++) {
             try (Socket accepted = port.accept()) {
-                assertThat(accepted.getInputStream().readNBytes(PREFACE_BYTES)).asString().startsWith("PRI * HTTP/2.0");
+                assertThat(accepted.getInputStream().readNBytes(PREFACE_BYTES))
+                        .asString()
+                        .startsWith("PRI * HTTP/2.0");
             }
         }
         assertThat(refused.get()).isTrue();

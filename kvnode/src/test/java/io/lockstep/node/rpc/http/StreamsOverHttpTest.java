@@ -110,7 +110,10 @@ class StreamsOverHttpTest {
     @Test
     void metadataInHeaders_isLookedAt() throws Exception {
         port.node.leader = 0;
-        Awaitility.await().until(() -> port.send("POST", "/v3/lease/keepalive", "{}", "Grpc-Metadata-hasleader", "true").statusCode() == 503);
+        Awaitility.await()
+                .until(() -> port.send("POST", "/v3/lease/keepalive", "{}", "Grpc-Metadata-hasleader", "true")
+                                .statusCode()
+                        == 503);
 
         var answer = port.send("POST", "/v3/lease/keepalive", "{\"ID\":\"7\"}", "Grpc-Metadata-hasleader", "true");
 

@@ -1,7 +1,5 @@
 package io.lockstep.node.rpc.intake;
 
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +9,8 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +21,8 @@ class CallAdmissionChecksTest {
 
     private final RpcCall call = RpcCall.begin(Long.MAX_VALUE, 1_000_000_000);
     private boolean isElectionOverdue = true;
-    private final CallAdmissionChecks admission = new CallAdmissionChecks(node, FakeNode.CLUSTER_ID, () -> isElectionOverdue);
+    private final CallAdmissionChecks admission =
+            new CallAdmissionChecks(node, FakeNode.CLUSTER_ID, () -> isElectionOverdue);
 
     @Test
     void clientApiVersion_notText_isRefusedBeforeTheLeaderIsAskedFor() {
