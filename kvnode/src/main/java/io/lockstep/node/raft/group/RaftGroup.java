@@ -499,7 +499,7 @@ public final class RaftGroup implements AutoCloseable {
             transfers.handOverBeforeStop(running);
         }
         context.timers().close();
-        transfers.close();
+        transfers.failRequests();
         bootstrapRunner.close();
         life.stopNode();
         transport.close();

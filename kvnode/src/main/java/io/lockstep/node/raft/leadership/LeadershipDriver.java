@@ -59,10 +59,11 @@ public final class LeadershipDriver {
     /** The last entry before the newest transfer. Written by the failover's thread, read by the thread that closes the group. */
     private volatile long handedOverIndex;
 
-    /** Watchdog only, like the next field. */
+    /** Watchdog only, like the next two fields. */
     private StallRules.Verdict stall = StallRules.Verdict.HEALTHY;
 
     private boolean hasLostReplicator;
+    private long lastTarget;
 
     public LeadershipDriver(GroupContext context, PeerTransport transport) {
         this.context = context;
@@ -112,8 +113,8 @@ public final class LeadershipDriver {
         if (requests.putIfAbsent(reason, request) != null) {
             return CompletableFuture.failedFuture(new KvException.Failed(KvError.LEADER_CHANGED));
         }
-        if (context.lifecycle().running() == null && requests.remove(reason, request)) {
-            return CompletableFuture.failedFuture(new KvException.Failed(KvError.NO_LEADER));
+        if (context.lifecycle().running() == null) {
+            failRequests();
         }
         wake();
         return request.accepted();
@@ -143,10 +144,11 @@ public final class LeadershipDriver {
     }
 
     /** Fails the requests that still wait. Call it after the timers are closed. */
-    public void close() {
-        requests.values()
-                .forEach(
-                        request -> request.accepted().completeExceptionally(new KvException.Failed(KvError.NO_LEADER)));
+    public void failRequests() {
+        requests.forEach((reason, request) -> {
+            requests.remove(reason, request);
+            request.accepted().completeExceptionally(new KvException.Failed(KvError.NO_LEADER));
+        });
     }
 
     /** The member that a request names may have become a voter just now. */
@@ -172,6 +174,7 @@ public final class LeadershipDriver {
     private void decide(boolean isTick) {
         RaftNode node = node();
         if (node == null) {
+            failRequests();
             return;
         }
         if (isTick) {
@@ -189,7 +192,9 @@ public final class LeadershipDriver {
         asked.values()
                 .forEach(outranked ->
                         outranked.accepted().completeExceptionally(new KvException.Failed(KvError.LEADER_CHANGED)));
-        lacksSuccessor = isStopping && (seen.otherVoters().isEmpty() || !seen.reachesMajority());
+        // Once this process has ended, the others elect a leader sooner than JRaft gives up a transfer.
+        boolean hasLostTarget = seen.self().role() != Role.LEADS && lastTarget != 0 && !seen.reaches(lastTarget);
+        lacksSuccessor = isStopping && (seen.otherVoters().isEmpty() || !seen.reachesMajority() || hasLostTarget);
         observer.exchangeReports(node, decision);
         followStall(decision);
         followReplication(decision.replication());
@@ -219,6 +224,7 @@ public final class LeadershipDriver {
             latencies.onHandover();
         }
         isCalling = true;
+        lastTarget = transfer.target();
         CompletableFuture.runAsync(() -> call(node, transfer), timers.failover())
                 .whenComplete((done, failure) -> {
                     isCalling = false;
@@ -234,6 +240,10 @@ public final class LeadershipDriver {
         PeerMember target = context.view().members().find(transfer.target()).orElse(null);
         if (target == null || node.configuration().hasNoVote(target.address())) {
             throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
+        }
+        if (!transport.isUsable(target.memberId())) {
+            LOG.info("leadership was not handed to {}, which this member does not reach", target.idText());
+            throw new KvException.Failed(KvError.UNHEALTHY);
         }
         Status status = node.jraft().transferLeadershipTo(PeerIds.of(target.address()));
         if (!status.isOk()) {

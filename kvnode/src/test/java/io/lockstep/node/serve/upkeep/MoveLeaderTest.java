@@ -1,5 +1,6 @@
 package io.lockstep.node.serve.upkeep;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -74,5 +75,18 @@ class MoveLeaderTest {
     void moveLeader_unknownMember_isRefused() {
         assertThatThrownBy(() -> move(cluster.awaitLeader(), 42))
                 .hasMessage("FAILED_PRECONDITION: etcdserver: bad leader transferee");
+    }
+
+    @Test
+    void moveLeader_toADeadMember_isRefused() {
+        try (EmbeddedCluster own = EmbeddedCluster.start(3)) {
+            int leader = own.awaitLeader();
+            int target = (leader + 1) % 3;
+            MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(own.node(target).memberId()).build();
+            own.kill(target);
+
+            await().untilAsserted(() -> assertThatThrownBy(() -> MaintenanceGrpc.newBlockingStub(own.channel(leader)).moveLeader(request))
+                    .hasMessageContaining("unhealthy cluster"));
+        }
     }
 }
