@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.intake;
 
+import io.lockstep.api.RangeRequest;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,6 +48,8 @@ class CallAdmissionChecksTest {
         isElectionOverdue = false;
 
         calls.forEach(each -> assertThatCode(each).doesNotThrowAnyException());
+        RangeRequest stale = RangeRequest.newBuilder().setSerializable(true).build();
+        assertThatThrownBy(() -> admission.check(stale, ofGo, call)).hasMessage("etcdserver: no leader");
         assertThatThrownBy(() -> admission.check(PutRequest.getDefaultInstance(), ofOthers, call))
                 .hasMessage("etcdserver: no leader");
     }
