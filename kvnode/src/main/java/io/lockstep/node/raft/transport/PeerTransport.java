@@ -441,6 +441,7 @@ public final class PeerTransport implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
+        probe.close();
         linksByMember.values().forEach(PeerLink::close);
         server.close();
         inbound.close();

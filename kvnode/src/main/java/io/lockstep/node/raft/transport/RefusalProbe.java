@@ -43,12 +43,19 @@ final class RefusalProbe {
     private final EventLoops loops;
     private final Duration timeout;
     private final Supplier<byte[]> greeting;
+    /** Written by the thread that closes the port, read by workers and event loops. */
+    private volatile boolean isClosed;
 
     RefusalProbe(EventLoops loops, @Nullable PortTlsContexts tls, Duration timeout) {
         this.loops = loops;
         this.timeout = timeout;
         this.greeting = Suppliers.memoize(
                 () -> tls == null ? ByteBufUtil.getBytes(Http2CodecUtil.connectionPrefaceBuf()) : clientHello(tls));
+    }
+
+    /** Call it before the event loops close, which would log an error for each new connection. */
+    void close() {
+        isClosed = true;
     }
 
     /** A port with TLS would hang up on any other first bytes. */
@@ -83,6 +90,9 @@ final class RefusalProbe {
     }
 
     private CompletableFuture<Boolean> isRefused(InetSocketAddress address) {
+        if (isClosed) {
+            return CompletableFuture.completedFuture(false);
+        }
         CompletableFuture<Boolean> refused = new CompletableFuture<>();
         ChannelFuture connecting =
                 loops.bootstrap().handler(new Greeter(refused)).connect(address);
