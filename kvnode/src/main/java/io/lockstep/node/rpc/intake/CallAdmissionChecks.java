@@ -68,7 +68,8 @@ public final class CallAdmissionChecks {
             throw new KvException.Failed(learnerRefusal(metadata));
         }
         readMetadata(metadata, call);
-        // Our own client sends the header to be refused at once, and then tries another member. A stale read would not wait, but be answered.
+        // Our own client sends the header to be refused at once, and then tries another member. A stale read would not
+        // wait, but be answered.
         boolean isStaleRead = request instanceof RangeRequest range && range.getSerializable();
         requireLeaderIfAsked(metadata, firstOf(metadata, CLIENT_API_VERSION) != null && !isStaleRead);
     }

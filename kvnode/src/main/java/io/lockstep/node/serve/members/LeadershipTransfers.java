@@ -1,8 +1,8 @@
 package io.lockstep.node.serve.members;
 
-import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.group.RaftGroup;
 import java.util.ArrayList;
 import java.util.Iterator;

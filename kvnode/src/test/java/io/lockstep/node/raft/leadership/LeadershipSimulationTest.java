@@ -25,7 +25,7 @@ class LeadershipSimulationTest {
                         .filter(seed -> randomRun(seed).check().term() > 1)
                         .count())
                 .as("runs in which leadership has moved")
-                .isBetween(SEEDS / 5L, SEEDS * 4 / 5L);
+                .isBetween(SEEDS / 5L, SEEDS * 4L / 5);
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.lockstep.node.rpc.intake;
 
-import io.lockstep.api.RangeRequest;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
 import java.nio.charset.StandardCharsets;

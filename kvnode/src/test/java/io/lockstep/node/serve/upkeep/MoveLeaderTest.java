@@ -1,8 +1,8 @@
 package io.lockstep.node.serve.upkeep;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.Channel;
 import io.lockstep.api.MaintenanceGrpc;
@@ -82,10 +82,13 @@ class MoveLeaderTest {
         try (EmbeddedCluster own = EmbeddedCluster.start(3)) {
             int leader = own.awaitLeader();
             int target = (leader + 1) % 3;
-            MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(own.node(target).memberId()).build();
+            MoveLeaderRequest request = MoveLeaderRequest.newBuilder()
+                    .setTargetID(own.node(target).memberId())
+                    .build();
             own.kill(target);
 
-            await().untilAsserted(() -> assertThatThrownBy(() -> MaintenanceGrpc.newBlockingStub(own.channel(leader)).moveLeader(request))
+            await().untilAsserted(() -> assertThatThrownBy(() ->
+                            MaintenanceGrpc.newBlockingStub(own.channel(leader)).moveLeader(request))
                     .hasMessageContaining("unhealthy cluster"));
         }
     }
