@@ -256,7 +256,7 @@ public final class LeadershipDriver {
 
     private void followStall(Decision decision) {
         StallRules.Verdict next = decision.stall();
-        transport.stallFilter().set(next.abstains(), decision.fallsSilent());
+        transport.stallFilter().set(decision.asksForNoVotes(), decision.fallsSilent());
         decision.newLosses().forEach(id -> context.view().members().find(id).ifPresent(log::onPacketLoss));
         if (!next.equals(stall)) {
             context.view().stall(next.trouble(), next.abstains());

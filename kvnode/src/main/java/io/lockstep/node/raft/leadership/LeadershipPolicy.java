@@ -74,6 +74,7 @@ final class LeadershipPolicy {
     record Decision(
             @Nullable Transfer transfer,
             Verdict stall,
+            boolean asksForNoVotes,
             boolean fallsSilent,
             ReplicationWatchdog.Verdict replication,
             Health health,
@@ -116,6 +117,9 @@ final class LeadershipPolicy {
         Map<Work, Level> levels = levels(seen, voters);
         stall = StallRules.judge(
                 stall, levels, new Voters(voters.size() + (self.votes() ? 1 : 0), countElectors(voters, nowNanos)));
+        if (stall.abstains() && levels.get(Work.REPLICATION) == Level.OVERDUE) {
+            packetLoss.onYield(nowNanos);
+        }
         contentNanos = stall.handsOver() ? contentNanos : nowNanos;
         List<PeerProgress> followers =
                 leads ? seen.peers().stream().map(Peer::progress).toList() : List.of();
@@ -127,6 +131,7 @@ final class LeadershipPolicy {
         return new Decision(
                 self.role() == Role.LEADS ? startTransfer(reasons, seen, nowNanos) : null,
                 stall,
+                stall.abstains() || packetLoss.hasJustYielded(nowNanos),
                 stall.abstains() && nowNanos - contentNanos > timeoutNanos,
                 replication,
                 health,

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether links that lose large packets keep this leader from a majority.
@@ -16,7 +17,8 @@ import java.util.function.LongPredicate;
  * connection that a firewall has forgotten is not new, so an older one counts only the second time.
  *
  * <p>A loss counts for long enough to elect another leader, and the verdict ends with the term. So if the others can't elect one, this
- * member takes part again.
+ * member takes part again. If they have begun a new term, it asks for no votes for as long again as a loss counts. Otherwise two such members
+ * could pass leadership back and forth, because their logs are the longest.
  *
  * <p>This class has no clock or I/O.
  */
@@ -25,6 +27,7 @@ final class PacketLossRule {
     private final Map<Long, Long> lostAtNanos = new HashMap<>();
     private long ledTerm = -1;
     private long term;
+    private @Nullable Long yieldedNanos;
 
     PacketLossRule(Duration deadPeerTimeout) {
         this.lifetimeNanos = 3 * deadPeerTimeout.toNanos();
@@ -39,6 +42,14 @@ final class PacketLossRule {
         lostAtNanos.values().removeIf(atNanos -> nowNanos - atNanos > lifetimeNanos);
         ledTerm = leads ? durableTerm : ledTerm;
         term = durableTerm;
+    }
+
+    void onYield(long nowNanos) {
+        yieldedNanos = nowNanos;
+    }
+
+    boolean hasJustYielded(long nowNanos) {
+        return term != ledTerm && yieldedNanos != null && nowNanos - yieldedNanos <= lifetimeNanos;
     }
 
     boolean blocksCommits(List<Long> otherVoters, LongPredicate isConnected) {

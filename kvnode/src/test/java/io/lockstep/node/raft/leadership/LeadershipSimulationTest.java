@@ -81,6 +81,12 @@ class LeadershipSimulationTest {
                 .allMatch(run -> run.cluster.member(3).raft.leads());
     }
 
+    @Test
+    void twoMembers_withAWrongMtu_leaveLeadershipToTheOthers() {
+        assertThat(runs(5, fault(Kind.WRONG_MTU, 1, 0, 1_000, NEVER), fault(Kind.WRONG_MTU, 2, 0, 2_000, NEVER)))
+                .allMatch(run -> run.term() <= 3);
+    }
+
     private static SimulatedFault fault(Kind kind, int member, int other, long fromMillis, long untilMillis) {
         return new SimulatedFault(kind, member, other, fromMillis, untilMillis);
     }

@@ -25,6 +25,7 @@ import java.util.Set;
 /** Stands in for {@link LeadershipDriver}, and runs the real policy. */
 final class SimulatedDriver {
     boolean abstains;
+    boolean asksForNoVotes;
     boolean fallsSilent;
     /** The last term in which this member has led and applied an entry. Until then, JRaft refuses a transfer. */
     long appliedTerm;
@@ -121,6 +122,7 @@ final class SimulatedDriver {
             cluster.note(self.id, abstains ? "takes part again" : "abstains");
         }
         abstains = decision.stall().abstains();
+        asksForNoVotes = decision.asksForNoVotes();
         fallsSilent = decision.fallsSilent();
         health = decision.health();
         asksSince = decision.asksHealth() ? asksSince : cluster.now + 1;
@@ -145,7 +147,7 @@ final class SimulatedDriver {
         choseStalledTarget |=
                 isFree && cluster.member(transfer.target()).driver.levels.containsValue(Level.HUNG);
         choseStalledTarget |= isFree
-                && cluster.member(transfer.target()).abstains()
+                && cluster.member(transfer.target()).driver.abstains
                 && !cluster.has(Kind.PAUSE, (int) transfer.target());
         wishes.remove(Reason.SLOW); // the rule then leaves leadership alone for minutes
         raft.transferTo((int) transfer.target());

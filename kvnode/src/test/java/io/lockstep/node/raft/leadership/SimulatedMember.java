@@ -88,8 +88,8 @@ final class SimulatedMember implements Timeouts.Signals {
         }
     }
 
-    boolean abstains() {
-        return driver.abstains;
+    boolean asksForNoVotes() {
+        return driver.asksForNoVotes;
     }
 
     boolean isSilent() {

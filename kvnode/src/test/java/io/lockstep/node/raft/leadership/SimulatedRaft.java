@@ -118,7 +118,7 @@ final class SimulatedRaft {
         long ownPosition = position;
         for (int voter : self.otherVoterIds) {
             SimulatedMember peer = cluster.member(voter);
-            if (!self.abstains() && !cluster.has(Kind.HUNG_DISK, id)) {
+            if (!self.asksForNoVotes() && !cluster.has(Kind.HUNG_DISK, id)) {
                 cluster.send(id, voter, Channel.CONTROL, () -> {
                     peer.onVoteRequest(id);
                     if (!cluster.has(Kind.HUNG_DISK, voter)) {
@@ -296,7 +296,7 @@ final class SimulatedRaft {
             long sentTerm = term;
             SimulatedMember target = cluster.member(peer);
             cluster.send(id, peer, Channel.CONTROL, () -> {
-                if (!target.abstains() && target.raft.term == sentTerm) {
+                if (!target.asksForNoVotes() && target.raft.term == sentTerm) {
                     target.raft.standForElection();
                 }
             });
