@@ -83,7 +83,7 @@ final class ErrorsPageTest {
                     KvError.SITE_NOT_READY),
             row(
                     Retry.SAFE,
-                    "Changing the members now would risk the majority",
+                    "Changing the members now would risk the majority, or the target of `move-leader` is unreachable",
                     KvError.UNHEALTHY,
                     KvError.NOT_ENOUGH_STARTED,
                     KvError.MEMBER_CHANGE_UNFINISHED),
