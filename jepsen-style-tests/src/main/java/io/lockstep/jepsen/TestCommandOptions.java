@@ -50,7 +50,6 @@ final class TestCommandOptions {
                 "power, disk, damage: disks lose power, fill up, hang or corrupt files",
                 "slow: slow or frozen disks, far or thin links, a dropped connection; about 20 s each",
                 "mtu: the leader's links drop large packets; about 20 s",
-                "bare-majority: a minority is down while a follower is paused or slow; about 20 s each",
                 "cpu: members get a quarter of a core each, or restart with it; 20 to 40 s each",
                 "members, moves, compact: members are replaced, leadership moves, history is compacted",
                 "crash: a process dies at the call that synchronises or renames a file",

@@ -151,6 +151,9 @@ public enum FaultKind {
     DROPPED_CONNECTION(Group.SLOW, FaultTarget.FOLLOWER, true, SlowFaults::dropped),
     DROPPED_ELECTION(Group.SLOW, FaultTarget.FOLLOWER, true, SlowFaults::droppedWithLeaderLoss),
 
+    BARE_MAJORITY_PAUSED(Group.SLOW, FaultTarget.FOLLOWER, true, BareMajorityFault.with(BareMajorityFault::pauses)),
+    BARE_MAJORITY_SLOW(Group.SLOW, FaultTarget.FOLLOWER, true, BareMajorityFault.with(DiskFaults.slow(300))),
+    BARE_MAJORITY_FAR(Group.SLOW, FaultTarget.FOLLOWER, true, BareMajorityFault.with(SlowFaults::far)),
     CPU_ONE(Group.CPU, FaultTarget.LEADER_OR_ONE, true, CpuFaults::warm),
     CPU_ALL(Group.CPU, FaultTarget.ALL, true, CpuFaults::warm),
     CPU_ONE_YOUNG(Group.CPU, FaultTarget.ONE, true, CpuFaults::young),
@@ -209,10 +212,6 @@ public enum FaultKind {
 
     MTU_LEADER(Group.MTU, FaultTarget.LEADER, true, SlowFaults::wrongMtu),
 
-    BARE_MAJORITY_PAUSED(
-            Group.BARE_MAJORITY, FaultTarget.FOLLOWER, true, BareMajorityFault.with(BareMajorityFault::pauses)),
-    BARE_MAJORITY_SLOW(Group.BARE_MAJORITY, FaultTarget.FOLLOWER, true, BareMajorityFault.with(DiskFaults.slow(300))),
-    BARE_MAJORITY_FAR(Group.BARE_MAJORITY, FaultTarget.FOLLOWER, true, BareMajorityFault.with(SlowFaults::far)),
     PAUSE_COPY(Group.COPIES, FaultTarget.NONE, true, CopyFault::pause),
     CUT_COPY(Group.COPIES, FaultTarget.NONE, true, CopyFault::cut),
 
@@ -275,8 +274,6 @@ public enum FaultKind {
         RESET,
         /** Links drop large packets. A {@link ProgressMeter} counts what that costs. */
         MTU(ClusterFeature.SLOW_LINKS),
-        /** A minority is down, and a follower that the leader needs is paused or slow. A {@link ProgressMeter} counts what that costs. */
-        BARE_MAJORITY(ClusterFeature.SLOW_SYNCS, ClusterFeature.SLOW_LINKS),
         /** Faults of one copy of the user's program, in {@code kv jepsen run}. */
         COPIES,
         /** Faults that no client library can hide from the user's program. */
@@ -426,7 +423,7 @@ public enum FaultKind {
     }
 
     private boolean isSlow() {
-        return group == Group.SLOW || group == Group.MTU || group == Group.BARE_MAJORITY || limitsCpu();
+        return group == Group.SLOW || group == Group.MTU || limitsCpu();
     }
 
     /** Returns whether this slow fault leaves a majority that needs no more than an election to serve again. */
