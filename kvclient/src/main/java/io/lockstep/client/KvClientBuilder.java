@@ -76,7 +76,7 @@ public final class KvClientBuilder {
                 .toList();
         endpoints(all);
         withoutScheme = endpoints.stream()
-                .flatMap(each -> each instanceof String text ? Endpoint.withoutScheme(text) : Stream.empty())
+                .flatMap(each -> each instanceof Endpoint ? Stream.empty() : Endpoint.withoutScheme(each.toString()))
                 .toList();
         return this;
     }
@@ -177,7 +177,10 @@ public final class KvClientBuilder {
 
     /**
      * Sets the certificates for {@code https} endpoints. The default is the JVM's trust store, without a client
-     * certificate. Other endpoints are not encrypted, so the client logs a warning if one was written without a scheme.
+     * certificate. New connections use the files as they are at that time, so a renewed certificate needs no restart.
+     *
+     * <p>Other endpoints are not encrypted, so the client logs a warning if one was written without a scheme. With
+     * {@link #credentials}, {@link #build} refuses such an endpoint, because the password would be readable.
      */
     public KvClientBuilder tls(ClientTls tls) {
         this.tls = tls;
@@ -214,7 +217,8 @@ public final class KvClientBuilder {
     /**
      * Creates the client, without connecting.
      *
-     * @throws IllegalArgumentException if there is no endpoint, or a TLS file can't be used
+     * @throws IllegalArgumentException if there is no endpoint, if a TLS file can't be used, or if there are TLS settings
+     *     and a password for an endpoint without a scheme
      */
     public KvClient build() {
         if (endpoints.isEmpty() == channels.isEmpty()) {
@@ -223,10 +227,7 @@ public final class KvClientBuilder {
                             ? "a client needs at least one endpoint, such as localhost:2379"
                             : "both endpoints and channels are set: give only one of them");
         }
-        if (tls != null && !withoutScheme.isEmpty()) {
-            ApiMisuseWarning.TLS_UNUSED.report(() -> "TLS is set, but the connections to " + withoutScheme
-                    + " are not encrypted: write https://" + withoutScheme.get(0));
-        }
+        checkSchemes();
         CallbackExecutors callbacks = new CallbackExecutors(callbackExecutor);
         EventLoop eventLoop = EventLoop.start(ioThreads, nativeTransport);
         try {
@@ -248,6 +249,19 @@ public final class KvClientBuilder {
             callbacks.close();
             throw badTls;
         }
+    }
+
+    private void checkSchemes() {
+        if (tls == null || withoutScheme.isEmpty()) {
+            return;
+        }
+        Endpoint first = withoutScheme.get(0);
+        if (authenticator != null) {
+            throw new IllegalArgumentException("TLS is set, but the password would go to " + withoutScheme
+                    + " in plain text: write https://" + first + ", or http://" + first + " to accept that");
+        }
+        ApiMisuseWarning.TLS_UNUSED.report(() ->
+                "TLS is set, but the connections to " + withoutScheme + " are not encrypted: write https://" + first);
     }
 
     /**

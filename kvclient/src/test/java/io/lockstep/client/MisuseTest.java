@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
@@ -70,6 +71,20 @@ final class MisuseTest extends WithCompetingClients {
         builder.endpoints("https://a:1, b:2,").build().close();
 
         assertThat(messages()).singleElement().asString().endsWith("[b:2] are not encrypted: write https://b:2");
+    }
+
+    @Test
+    void tlsAndAPassword_forAnEndpointWithoutAScheme_areRefused() {
+        KvClientBuilder builder = KvClient.builder().credentials("ann", "tulip");
+        builder.endpoints("a:1").build().close();
+        builder.tls(ClientTls.systemTrust());
+        builder.endpoints("https://a:1, http://b:2", "unix:socket").build().close();
+
+        for (Object list : List.of("https://a:1, b:2", new StringBuilder("b:2"))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(builder.endpoints(List.of(list))::build)
+                    .withMessageEndingWith("[b:2] in plain text: write https://b:2, or http://b:2 to accept that");
+        }
     }
 
     @Test

@@ -9,14 +9,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.core.env.Environment;
 
 /** Applies the properties to a client's builder. An invalid value causes a failure that names its property. */
 final class ClientBuilderFactory {
     private ClientBuilderFactory() {}
 
-    static KvClientBuilder builder(LockstepProperties settings) {
-        KvClientBuilder builder = KvClient.builder().endpoints(asText(settings.endpoints()));
+    static KvClientBuilder builder(LockstepProperties settings, Environment environment) {
+        KvClientBuilder builder = KvClient.builder().endpoints(asWritten(settings.endpoints(), environment));
         apply("timeout", settings.timeout(), () -> builder.timeout(settings.timeout()));
         apply("keep-alive", settings.keepAlive(), () -> builder.keepAlive(settings.keepAlive()));
         apply("lease-ttl", settings.leaseTtl(), () -> builder.leaseTtl(settings.leaseTtl()));
@@ -28,10 +31,18 @@ final class ClientBuilderFactory {
         return builder;
     }
 
-    /** Leaves out {@code http://}, so that the client warns if there are TLS files for a plain endpoint. */
-    private static List<String> asText(List<Endpoint> endpoints) {
+    /** A parsed endpoint does not know whether {@code http://} was written, but the client's checks of TLS depend on that. */
+    private static List<Object> asWritten(List<Endpoint> endpoints, Environment environment) {
+        List<Endpoint> explicit =
+                Binder.get(environment)
+                        .bind("lockstep.endpoints", Bindable.listOf(String.class))
+                        .orElseGet(List::of)
+                        .stream()
+                        .filter(text -> text.contains("://"))
+                        .map(Endpoint::parse)
+                        .toList();
         return endpoints.stream()
-                .map(each -> (each.tls() && !each.isUnixSocket() ? "https://" : "") + each)
+                .<Object>map(each -> each.tls() || explicit.contains(each) ? each : each.toString())
                 .toList();
     }
 

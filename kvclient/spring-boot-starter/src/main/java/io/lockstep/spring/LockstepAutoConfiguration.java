@@ -34,9 +34,10 @@ public final class LockstepAutoConfiguration {
     @Conditional(OnEndpointsCondition.class)
     KvClient kvClient(
             LockstepProperties settings,
+            Environment environment,
             ObjectProvider<CallListener> listeners,
             ObjectProvider<KvClientCustomizer> customizers) {
-        KvClientBuilder builder = ClientBuilderFactory.builder(settings);
+        KvClientBuilder builder = ClientBuilderFactory.builder(settings, environment);
         listeners.orderedStream().reduce(CallListener::and).ifPresent(builder::listener);
         customizers.orderedStream().forEach(each -> each.customize(builder));
         return builder.build();

@@ -79,6 +79,19 @@ final class LockstepAutoConfigurationTest {
     }
 
     @Test
+    void tlsAndAPassword_forAPlainEndpoint_needItsScheme() {
+        ApplicationContextRunner secured = application
+                .withPropertyValues("lockstep.user=ann", "lockstep.password=tulip")
+                .withBean(KvClientCustomizer.class, () -> builder -> builder.tls(ClientTls.systemTrust()));
+
+        secured.withPropertyValues("lockstep.endpoints=https://localhost:1, http://localhost:2")
+                .run(context -> assertThat(context).hasNotFailed());
+        secured.withPropertyValues("lockstep.endpoints[0]=http://localhost:1", "lockstep.endpoints[1]=localhost:2")
+                .run(context -> assertThat(messages(context.getStartupFailure()))
+                        .contains("the password would go to [localhost:2] in plain text"));
+    }
+
+    @Test
     void endpoints_set_clientWorksAndIsClosedWithTheApplication(EmbeddedCluster cluster) {
         KvClient[] closed = new KvClient[1];
         with(cluster).withUserConfiguration(Limits.class).run(context -> {
