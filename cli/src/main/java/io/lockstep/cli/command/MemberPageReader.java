@@ -15,6 +15,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +24,12 @@ public final class MemberPageReader {
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final int MAX_BYTES = 4 << 20;
 
-    private final @Nullable SSLSocketFactory sockets;
+    private final Optional<ClientTls> tls;
+    /** Any reading thread may replace it. */
+    private volatile @Nullable SSLSocketFactory sockets;
 
     public MemberPageReader(Optional<ClientTls> tls) throws IOException {
+        this.tls = tls;
         this.sockets = tls.isPresent() ? sockets(tls.get()) : null;
     }
 
@@ -60,8 +64,20 @@ public final class MemberPageReader {
                         ? Optional.empty()
                         : Optional.of(new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
             }
+        } catch (SSLException refused) {
+            rereadFiles();
+            return Optional.empty();
         } catch (IOException | IllegalArgumentException unavailable) {
             return Optional.empty();
+        }
+    }
+
+    /** The certificates may have been renewed since the console started. */
+    private void rereadFiles() {
+        try {
+            sockets = tls.isPresent() ? sockets(tls.get()) : null;
+        } catch (IOException beingReplaced) {
+            // The next failure tries again.
         }
     }
 

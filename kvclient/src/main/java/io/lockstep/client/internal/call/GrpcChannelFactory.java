@@ -1,21 +1,12 @@
 package io.lockstep.client.internal.call;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.client.ClientTls;
 import io.lockstep.client.Endpoint;
-import io.lockstep.proto.pem.Certificates;
-import io.lockstep.proto.pem.KeyAndCertificateChain;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -38,7 +29,7 @@ public final class GrpcChannelFactory {
         this.eventLoop = eventLoop;
         this.lookups = lookups;
         this.keepAlive = keepAlive;
-        this.tls = tls == null ? null : sslContext(tls);
+        this.tls = tls == null ? null : new RenewingSslContext(tls);
     }
 
     /** Whether the user has left the keep-alive checks of connections on. */
@@ -71,29 +62,5 @@ public final class GrpcChannelFactory {
         ManagedChannel channel = builder.build();
         new ReconnectTimer(channel, eventLoop.group(), wasUsed).start();
         return channel;
-    }
-
-    private static SslContext sslContext(ClientTls tls) {
-        for (Path file : List.of(tls.ca(), tls.certificate(), tls.key()).stream()
-                .flatMap(Optional::stream)
-                .toList()) {
-            if (!Files.isReadable(file)) {
-                throw new IllegalArgumentException("cannot read " + file + ": give a PEM file that exists");
-            }
-        }
-        try {
-            SslContextBuilder builder = GrpcSslContexts.forClient();
-            if (tls.ca().isPresent()) {
-                builder.trustManager(Certificates.read(tls.ca().get()));
-            }
-            if (tls.certificate().isPresent() && tls.key().isPresent()) {
-                KeyAndCertificateChain own = KeyAndCertificateChain.read(
-                        tls.certificate().get(), tls.key().get());
-                builder.keyManager(own.key(), own.chain());
-            }
-            return builder.build();
-        } catch (IOException bad) {
-            throw new IllegalArgumentException("cannot use the TLS files: " + bad.getMessage(), bad);
-        }
     }
 }
