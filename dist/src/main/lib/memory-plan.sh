@@ -73,7 +73,15 @@ find_limit() {
   done < /proc/self/mountinfo
 }
 
-# Sets what the user's options say about memory. -XX:MaxRAM replaces the limit.
+# Sets limit from LOCKSTEP_MEMORY_LIMIT, which may be written as for Java, Docker or Kubernetes.
+read_given_limit() {
+  size=${LOCKSTEP_MEMORY_LIMIT%[bB]}
+  case $size in *[kKmMgGtT]i) size=${size%i} ;; esac
+  to_mib "$size" && [ "$mib" -gt 0 ] && limit=$mib && return
+  fail "LOCKSTEP_MEMORY_LIMIT is \"$LOCKSTEP_MEMORY_LIMIT\": give a whole number with a unit, such as 512Mi or 2Gi"
+}
+
+# Sets what the user's options say about memory. -XX:MaxRAM replaces the limit, as in scripts for releases up to 0.7.0.
 read_given_sizes() { # options in the order in which Java reads them
   given_heap='' given_percent='' given_young='' least_heap=0
   for option; do
@@ -113,6 +121,7 @@ plan_memory() { # the user's options
   # "kv up" runs several nodes under one limit.
   [ -n "$limit" ] && to_mib "${KV_NODES_SHARING_MEMORY-}m" && limit=$((limit / mib))
   read_given_sizes ${from_files-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} $1 ${_JAVA_OPTIONS-}
+  [ -z "${LOCKSTEP_MEMORY_LIMIT-}" ] || read_given_limit
   [ -n "$limit" ] || return 0
   planned=-Dlockstep.memory.limitMiB=$limit
   case "${inherited-} $1" in *TieredStopAtLevel=[02-4]* | *-XX:-TieredCompilation*) millicores= ;; esac
@@ -125,11 +134,11 @@ plan_memory() { # the user's options
   [ "$limit" -gt 4096 ] || export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-$((limit < smallest_limit ? 2 : limit / 256))}"
   [ "$limit" -lt $full_limit ] || return 0
 
+  heap_is_given=$given_heap
   divide_limit
-  [ -n "$given_heap" ] || planned_heap=-Xmx${heap}m
+  # This includes a heap that is given as a percentage, because Java itself misses the limit of a parent cgroup.
+  [ -n "$heap_is_given" ] || planned_heap=-Xmx${given_heap:-$heap}m
   [ -n "$given_young" ] || planned_heap="$planned_heap -XX:MaxNewSize=$((${given_heap:-$heap} * 3 / 14))m"
-  # Java itself misses the limit of a parent cgroup.
-  [ -z "$given_percent" ] || planned="$planned -XX:MaxRAM=${limit}m"
   planned="$planned -XX:MaxDirectMemorySize=${direct}m -Dlockstep.memory.storageMiB=$storage"
   # Each thread of the compiler and the collector has working memory, and a huge page is resident even if little of it is used.
   planned="$planned -XX:CICompilerCount=2 -XX:ParallelGCThreads=2"

@@ -70,12 +70,16 @@ final class LauncherMemoryTest {
         write("proc/self/mountinfo", "40 36 0:36 " + mounted + " " + home + "/cgroup rw shared:1 - " + type);
     }
 
-    private void run(String program, String... words) throws Exception {
+    private String output(String program, String... words) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(home + "/bin/" + program).redirectErrorStream(true);
         builder.command().addAll(List.of(words));
         builder.environment().clear();
         builder.environment().putAll(variables);
-        String output = new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    private void run(String program, String... words) throws Exception {
+        String output = output(program, words);
         assertThat(output).contains("ClassNotFoundException");
         SETTING.matcher(output).results().forEach(found -> settings.put(found.group(1), found.group(2)));
     }
@@ -109,6 +113,41 @@ final class LauncherMemoryTest {
         assertThat(mebibytes("MaxDirectMemorySize")).isEqualTo(direct);
         assertThat(settings.get("storageMiB")).isEqualTo(storage);
         assertThat(settings).containsEntry("arenas", arenas);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"512m, 512", "512Mi, 512", "512MB, 512", "2GiB, 2048", "536870912, 512", "'', 16384"})
+    void node_withALimitInItsVariable_plansForIt(String given, String limit) throws Exception {
+        variables.put("LOCKSTEP_MEMORY_LIMIT", given);
+        run("kv", "node");
+
+        assertThat(settings).containsEntry("limitMiB", limit);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.5Gi", "512", "much"})
+    void node_withALimitThatIsNoSize_doesNotStart(String given) throws Exception {
+        variables.put("LOCKSTEP_MEMORY_LIMIT", given);
+
+        assertThat(output("kv", "node"))
+                .startsWith("kv: LOCKSTEP_MEMORY_LIMIT is \"" + given + "\": give")
+                .hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"26.0.1," + OPTIONS + ", true", "27," + OPTIONS + ", false", "28-ea, JAVA_TOOL_OPTIONS, false"})
+    void maxRam_setsThePlan_andReachesOnlyAJavaThatHasIt(String version, String variable, boolean isPassed)
+            throws Exception {
+        Files.delete(home.resolve("runtime/bin/java"));
+        write("jdk/bin/java", "#!/bin/sh\necho \"$* ${JAVA_TOOL_OPTIONS-}\"");
+        write("jdk/release", "JAVA_VERSION=\"" + version + "\"");
+        variables.put("JAVA_HOME", home + "/jdk");
+        variables.put(variable, "-XX:MaxRAM=512m -XX:MaxRAMPercentage=50");
+
+        String options = output("kv", "node");
+
+        assertThat(options).contains("limitMiB=512", "-Xmx256m", "MaxRAMPercentage=50");
+        assertThat(options.contains("-XX:MaxRAM=")).isEqualTo(isPassed);
     }
 
     /** The file conf/node.jvm repeats these two sizes, because Java reads it without the launcher too. */

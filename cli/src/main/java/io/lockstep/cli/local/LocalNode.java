@@ -146,7 +146,7 @@ public final class LocalNode {
                 .redirectOutput(console().toFile());
         Map<String, String> environment = builder.environment();
         String options = environment.getOrDefault(JVM_OPTIONS, "");
-        environment.keySet().removeIf(name -> name.startsWith("LOCKSTEP_") || name.startsWith("ETCD_"));
+        environment.keySet().removeIf(name -> name.matches("(LOCKSTEP_(?!MEMORY_LIMIT$)|ETCD_).*"));
         String self = "-D" + LinkFaultFiles.NODE_PROPERTY + "=" + index();
         environment.put(JVM_OPTIONS, String.join(" ", compiler(Path.of(program())), FILES, self, options));
         environment.put(
