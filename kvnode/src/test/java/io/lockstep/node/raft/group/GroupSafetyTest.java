@@ -175,12 +175,6 @@ class GroupSafetyTest {
         }
     }
 
-    private static void saveSnapshots(List<Member> members) throws Exception {
-        for (Member member : members) {
-            member.group.snapshots().save().get(20, TimeUnit.SECONDS);
-        }
-    }
-
     /** Changes the last digit of the last value: a member that installed it would differ from the others for good. */
     private static Path damageSnapshot(Member member) throws Exception {
         Path snapshot =
@@ -205,7 +199,7 @@ class GroupSafetyTest {
             for (String prefix : List.of("b", "c")) {
                 cluster.commit(prefix, 20);
                 cluster.awaitSame();
-                saveSnapshots(both);
+                both.forEach(Member::saveSnapshot);
             }
             damageSnapshot(both.get(0));
             Path damaged = damageSnapshot(both.get(1));
@@ -222,7 +216,10 @@ class GroupSafetyTest {
             assertThat(away.state.installs).isZero();
             assertThat(SnapshotFiles.newestIn(downloads)).isEmpty();
 
-            saveSnapshots(both);
+            await().atMost(TestCluster.TIMEOUT)
+                    .until(() -> both.stream()
+                            .allMatch(member -> member.state.values().size() == 65));
+            both.forEach(Member::saveSnapshot);
             await().atMost(TestCluster.TIMEOUT.multipliedBy(2)).until(() -> away.state.installs > 0);
             cluster.commit("e");
             cluster.awaitSame();

@@ -46,7 +46,7 @@ class StartingPointTest {
                 cluster.commit("r" + round + "-", 20);
                 cluster.awaitSame();
                 for (Member node : cluster.nodes) {
-                    node.group.snapshots().save().get(20, TimeUnit.SECONDS);
+                    node.saveSnapshot();
                 }
             }
             cluster.commit("after", 20);

@@ -17,6 +17,7 @@ import io.lockstep.node.raft.RaftLimits;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.RaftStatus;
+import io.lockstep.node.raft.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -122,6 +123,17 @@ public final class TestCluster implements AutoCloseable {
             if (current != null) {
                 current.close();
             }
+        }
+
+        /** Saves a snapshot of all that is applied. JRaft skips one if it has not yet noted the entries that it has just answered. */
+        void saveSnapshot() {
+            long appliedIndex = state.appliedIndex();
+            await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> {
+                group.snapshots().save().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                return SnapshotFiles.newestIn(config().snapshotDirectory())
+                        .filter(newest -> SnapshotFiles.indexOf(newest) >= appliedIndex)
+                        .isPresent();
+            });
         }
 
         boolean isRunning() {
