@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import java.nio.CharBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +81,7 @@ final class MisuseTest extends WithCompetingClients {
         builder.tls(ClientTls.systemTrust());
         builder.endpoints("https://a:1, http://b:2", "unix:socket").build().close();
 
-        for (Object list : List.of("https://a:1, b:2", new StringBuilder("b:2"))) {
+        for (Object list : List.of("https://a:1, b:2", CharBuffer.wrap("b:2"))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(builder.endpoints(List.of(list))::build)
                     .withMessageEndingWith("[b:2] in plain text: write https://b:2, or http://b:2 to accept that");
