@@ -42,11 +42,12 @@ class RenewedCertificateTest {
     void startANodeThatRefusesTheClientsCertificate() throws Exception {
         ca = new TestCa("cluster");
         Optional<Path> caFile = Optional.of(ca.writeTo(directory.resolve("ca.crt")));
-        TlsFiles files = new TlsFiles(directory.resolve("node.crt"), directory.resolve("node.key"), caFile);
-        ca.issue("node").writeTo(files.certificate(), files.key());
+        Path nodeCertificate = directory.resolve("node.crt");
+        Path nodeKey = directory.resolve("node.key");
+        ca.issue("node").writeTo(nodeCertificate, nodeKey);
         node = KvNode.start(NodeConfig.embedded(directory.resolve("data"))
                 .clientUrls("https://127.0.0.1:0")
-                .clientTls(files)
+                .clientTls(new TlsFiles(nodeCertificate, nodeKey, caFile))
                 .build());
         endpoint = new Endpoint("127.0.0.1", node.clientAddresses().get(0).getPort(), true);
         certificate = directory.resolve("app.crt");
