@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The worker group of a listening port. It closes connections beyond the limits before any handler runs. A host that leaks
@@ -30,8 +31,14 @@ final class ConnectionLimitingLoopGroup extends AbstractEventExecutorGroup imple
     private final EventLoopGroup loops;
     private final FileDescriptorLimit files;
     private final ConnectionMemoryLimit memory;
+    private final Consumer<Channel> onAdmitted;
 
-    ConnectionLimitingLoopGroup(EventLoopGroup loops, FileDescriptorLimit files, ConnectionMemoryLimit memory) {
+    ConnectionLimitingLoopGroup(
+            EventLoopGroup loops,
+            FileDescriptorLimit files,
+            ConnectionMemoryLimit memory,
+            Consumer<Channel> onAdmitted) {
+        this.onAdmitted = onAdmitted;
         this.loops = loops;
         this.files = files;
         this.memory = memory;
@@ -44,6 +51,7 @@ final class ConnectionLimitingLoopGroup extends AbstractEventExecutorGroup imple
         int headroom = openByHost.getOrDefault(host, 0) / HOST_HEADROOM;
         if (files.admit(headroom, nowNanos) && memory.admit(headroom, nowNanos)) {
             openByHost.merge(host, 1, Integer::sum);
+            onAdmitted.accept(accepted);
             ChannelFuture registered = loops.register(accepted);
             accepted.closeFuture().addListener(closed -> {
                 openByHost.computeIfPresent(host, (same, open) -> open == 1 ? null : open - 1);

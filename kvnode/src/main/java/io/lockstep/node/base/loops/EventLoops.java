@@ -5,6 +5,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.lockstep.node.base.admission.MemoryPlan;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -30,6 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A group of threads that serve incoming and outgoing connections, with epoll if available and NIO otherwise. */
@@ -47,6 +49,7 @@ public final class EventLoops implements AutoCloseable {
     private final boolean epoll = Epoll.isAvailable();
     private final FileDescriptorLimit files;
     private final ConnectionMemoryLimit memory;
+    private final SocketBufferBudget sockets = new SocketBufferBudget(MemoryPlan.ofThisProcess());
     private final EventLoopGroup group;
 
     public EventLoops(int threads, String name) {
@@ -81,25 +84,30 @@ public final class EventLoops implements AutoCloseable {
                 Math.max(1, MemoryPlan.ofThisProcess().processors() / 2), "lockstep-client", FILES_BEYOND_CLIENTS);
     }
 
+    /** Sets up a server for peers, whose few connections keep the kernel's buffers. */
     public void configure(NettyServerBuilder builder) {
+        configure(builder, accepted -> {});
+    }
+
+    private void configure(NettyServerBuilder builder, Consumer<Channel> onAdmitted) {
         builder.bossEventLoopGroup(group)
-                .workerEventLoopGroup(new ConnectionLimitingLoopGroup(group, files, memory))
+                .workerEventLoopGroup(new ConnectionLimitingLoopGroup(group, files, memory, onAdmitted))
                 .channelType(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .withOption(ChannelOption.SO_REUSEADDR, true)
                 .withChildOption(ChannelOption.TCP_NODELAY, true);
     }
 
-    /** Returns a builder for a server on these loops, at a TCP address or a {@link UnixDomainSocketAddress}. */
+    /** Returns a builder for a server for clients, at a TCP address or a {@link UnixDomainSocketAddress}. */
     public NettyServerBuilder server(SocketAddress address, ServerCredentials credentials) {
         if (!(address instanceof UnixDomainSocketAddress unix)) {
             NettyServerBuilder builder = NettyServerBuilder.forAddress(address, credentials);
-            configure(builder);
+            configure(builder, sockets::limit);
             return builder;
         }
         return NettyServerBuilder.forAddress(
                         epoll ? new DomainSocketAddress(unix.getPath().toString()) : unix, credentials)
                 .bossEventLoopGroup(group)
-                .workerEventLoopGroup(new ConnectionLimitingLoopGroup(group, files, memory))
+                .workerEventLoopGroup(new ConnectionLimitingLoopGroup(group, files, memory, accepted -> {}))
                 .channelType(epoll ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class)
                 // Unset this TCP option. gRPC sets it, and netty would warn about it for every Unix socket connection.
                 .withChildOption(ChannelOption.SO_KEEPALIVE, null);

@@ -32,7 +32,9 @@ class ConnectionLimitingLoopGroupTest {
         LocalChannel accepted = new LocalChannel();
         FileDescriptorLimit files =
                 new FileDescriptorLimit("clients", 4, () -> openFiles, MAX_FILES, System.nanoTime());
-        new ConnectionLimitingLoopGroup(LOOPS, files, memory).register(accepted).sync();
+        new ConnectionLimitingLoopGroup(LOOPS, files, memory, admitted -> {})
+                .register(accepted)
+                .sync();
         return accepted;
     }
 
@@ -56,7 +58,8 @@ class ConnectionLimitingLoopGroupTest {
         EventLoopGroup port = new ConnectionLimitingLoopGroup(
                 new EmbeddedChannel().eventLoop(),
                 files,
-                new ConnectionMemoryLimit("clients", byHeap * ConnectionMemoryLimit.HEAP_BYTES_PER_CONNECTION));
+                new ConnectionMemoryLimit("clients", byHeap * ConnectionMemoryLimit.HEAP_BYTES_PER_CONNECTION),
+                admitted -> {});
         int open = 0;
         while (acceptFrom("leaky", port).isOpen()) {
             open++;
