@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Attributes;
 import io.grpc.Channel;
+import io.grpc.ClientTransportFilter;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.lockstep.api.AuthEnableRequest;
 import io.lockstep.api.AuthGrpc;
@@ -29,6 +33,7 @@ import io.lockstep.node.base.tls.TestClient;
 import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.TlsFiles;
+import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,6 +44,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose clients show certificates. */
 @Tag("cluster")
+@Tag("tls")
 class TlsNodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -186,6 +193,33 @@ class TlsNodeTest {
             stranger.shutdownNow();
             ofManyNames.shutdownNow();
         }
+    }
+
+    @Test
+    void commonName_ofAResumedSession_isStillTheUser() throws Exception {
+        withAuth();
+        SslContext remembering = client("root").forGrpc();
+        List<Long> sessionStarts = new CopyOnWriteArrayList<>();
+        for (int connection = 0; connection < 2; connection++) {
+            ManagedChannel channel = NettyChannelBuilder.forAddress(
+                            "127.0.0.1", address().getPort())
+                    .sslContext(remembering)
+                    .addTransportFilter(new ClientTransportFilter() {
+                        @Override
+                        public Attributes transportReady(Attributes transport) {
+                            sessionStarts.add(Objects.requireNonNull(transport.get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
+                                    .getCreationTime());
+                            return transport;
+                        }
+                    })
+                    .build();
+            try {
+                put(channel, "k");
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+        assertThat(sessionStarts).hasSize(2).containsOnly(sessionStarts.get(0));
     }
 
     /**

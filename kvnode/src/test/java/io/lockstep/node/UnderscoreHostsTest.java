@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /** Docker Compose names its containers like app_etcd_1. */
 @Tag("cluster")
+@Tag("tls")
 class UnderscoreHostsTest {
     @ParameterizedTest
     @ValueSource(strings = {"app_etcd_1", "a__b", "a::b"})

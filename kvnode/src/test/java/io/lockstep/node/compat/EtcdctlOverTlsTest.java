@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** etcdctl over TLS, where its certificate is its user. */
 @Tag("cluster")
 @Tag("full")
+@Tag("tls")
 class EtcdctlOverTlsTest {
     private static final String DONE = "exit code 0";
 

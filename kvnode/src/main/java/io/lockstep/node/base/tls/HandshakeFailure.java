@@ -2,10 +2,17 @@ package io.lockstep.node.base.tls;
 
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-import javax.net.ssl.SSLHandshakeException;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Explains to an operator why a TLS handshake failed. */
 public final class HandshakeFailure {
+    /** BoringSSL's name for what the JDK calls an empty certificate chain. */
+    static final String NO_CERTIFICATE = "PEER_DID_NOT_RETURN_A_CERTIFICATE";
+
+    private static final Pattern NATIVE_ERROR = Pattern.compile("OPENSSL_internal:((?:SSLV3|TLSV1)_ALERT_)?(\\w+)");
+
     private HandshakeFailure() {}
 
     /**
@@ -23,9 +30,19 @@ public final class HandshakeFailure {
         if (cause instanceof CertificateNotYetValidException) {
             return "its certificate is not valid yet (" + message + ")";
         }
-        if (cause instanceof SSLHandshakeException && message.contains("Empty client certificate chain")) {
+        if (message.contains("Empty client certificate chain") || message.contains(NO_CERTIFICATE)) {
             return "it showed no certificate";
         }
-        return message;
+        return inWords(message);
+    }
+
+    /** Replaces an error code of BoringSSL by words, and returns other messages unchanged. An alert gets the JDK's wording. */
+    public static String inWords(String message) {
+        Matcher error = NATIVE_ERROR.matcher(message);
+        if (!error.find()) {
+            return message;
+        }
+        String code = error.group(2).toLowerCase(Locale.ROOT);
+        return error.group(1) == null ? code.replace('_', ' ') : "Received fatal alert: " + code;
     }
 }

@@ -1,26 +1,20 @@
 package io.lockstep.node.base.tls;
 
-import io.lockstep.proto.pem.Certificates;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
-import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
-import java.math.BigInteger;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,30 +23,23 @@ import org.slf4j.LoggerFactory;
  * once a second. If the changed files are unusable, the old certificates stay in use and one warning is logged. All
  * event loops of the port call this class, hence the lock.
  *
- * <p>A reload creates new contexts instead of replacing the keys in the old ones, because a context caches sessions. A
- * client that resumes a session is not asked for its certificate again, so it would stay accepted after its CA was
- * removed or its certificate revoked.
+ * <p>A reload creates new contexts instead of replacing the keys in the old ones, because a context caches sessions, and
+ * has the keys of their tickets. A client that resumes a session is not asked for its certificate again, so it would stay
+ * accepted after its CA was removed or its certificate revoked.
  */
 public final class PortTlsContexts {
+    /** Stands for all hosts of a port that does not tell them apart. */
+    public static final String ANY_HOST = "";
+
     private static final Logger LOG = LoggerFactory.getLogger(PortTlsContexts.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final String port;
-    private final PemFiles files;
-    private final PemFiles outgoing;
-    private final TlsRules rules;
-
-    /** Whether the certificate of a connecting peer must also be valid for a server: see {@link #ofMembers}. */
-    private final boolean onlyServers;
-
-    private final ApplicationProtocolConfig alpn;
-    private final SslContext server = new ReloadingSslContext(this, false);
-    private final SslContext client = new ReloadingSslContext(this, true);
-    private Contexts contexts;
+    private final TlsProviderChoice providers;
+    private final LoadedPortTls.Setup setup;
+    private LoadedPortTls loaded;
     private List<Object> seen;
     private long checkedNanos = System.nanoTime();
-
-    private record Contexts(SslContext server, SslContext client) {}
 
     /**
      * @param port the name of the port, for the log
@@ -75,41 +62,65 @@ public final class PortTlsContexts {
 
     private PortTlsContexts(String port, MemberTls tls, boolean onlyServers, String... protocols) throws IOException {
         this.port = port;
-        this.files = tls.files();
-        this.outgoing = tls.outgoing().orElse(files);
-        this.rules = tls.rules();
-        this.onlyServers = onlyServers;
-        this.alpn = new ApplicationProtocolConfig(
+        this.providers = new TlsProviderChoice(port, NativeTls.isUsable());
+        ApplicationProtocolConfig alpn = new ApplicationProtocolConfig(
                 ApplicationProtocolConfig.Protocol.ALPN,
                 ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
                 ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                 protocols);
+        this.setup = new LoadedPortTls.Setup(tls, onlyServers, alpn, providers::onCertificate);
         this.seen = look();
         try {
-            this.contexts = load();
+            this.loaded = load();
         } catch (IOException e) {
             throw new IOException("the certificates of the " + port + " can't be used: " + e.getMessage(), e);
         }
     }
 
-    /** Returns the context for incoming connections. It demands a client certificate if the port has trusted CAs. */
-    public SslContext server() {
-        return server;
+    /**
+     * Returns the context for connections from this host. It demands a client certificate if the port has trusted CAs.
+     * Pass each connection to {@link #watch}.
+     */
+    public SslContext server(String host) {
+        return new ReloadingSslContext(this, false, () -> providers.forHost(host, System.nanoTime()));
     }
 
-    /** Returns the context for outgoing connections. It trusts the port's CAs, or any certificate if there are none. */
+    /** Watches the handshake of an incoming connection, whose failure may decide how the host's next one is served. */
+    public void watch(SslHandler handshake, String host) {
+        handshake.handshakeFuture().addListener(done -> {
+            if (!done.isSuccess()) {
+                providers.onFailure(host, done.cause(), System.nanoTime());
+            }
+        });
+    }
+
+    /**
+     * Returns the context for outgoing connections. It trusts the port's CAs, or any certificate if there are none. The
+     * connections from the other members show whether BoringSSL supports their keys, unless they connect with other keys.
+     */
     public SslContext client() {
-        return client;
+        return setup.tls().outgoing().isPresent()
+                ? clientOfJdk()
+                : new ReloadingSslContext(this, true, () -> providers.forHost(ANY_HOST, System.nanoTime()));
     }
 
-    /** Returns the context for a new connection, after reloading the files if they have changed. */
-    synchronized SslContext newest(boolean ofClient) {
+    /** Like {@link #client}, for a server whose kind of key is unknown. */
+    public SslContext clientOfJdk() {
+        return new ReloadingSslContext(this, true, () -> SslProvider.JDK);
+    }
+
+    /** Reloads the files if they have changed. The context may be used only within the function, since a reload frees it. */
+    synchronized <T> T withNewest(ReloadingSslContext wanted, Function<SslContext, T> use) {
         long now = System.nanoTime();
         if (now - checkedNanos >= CHECK_INTERVAL.toNanos()) {
             checkedNanos = now;
             reloadIfChanged();
         }
-        return ofClient ? contexts.client() : contexts.server();
+        try {
+            return use.apply(loaded.context(wanted.provider(), wanted.isClient()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
     }
 
     private void reloadIfChanged() {
@@ -120,8 +131,13 @@ public final class PortTlsContexts {
         // Record the change before loading, so that unusable files are retried only when they change again.
         seen = found;
         try {
-            contexts = load();
-            LOG.info("{}: new connections get the changed certificates of {}", port, paths());
+            LoadedPortTls previous = loaded;
+            loaded = load();
+            previous.release();
+            LOG.info(
+                    "{}: new connections get the changed certificates of {}",
+                    port,
+                    setup.tls().paths());
         } catch (IOException e) {
             LOG.warn("{}: keeps its current certificates: {}", port, e.getMessage());
         }
@@ -133,7 +149,7 @@ public final class PortTlsContexts {
      */
     private List<Object> look() {
         List<Object> found = new ArrayList<>();
-        for (Path file : paths()) {
+        for (Path file : setup.tls().paths()) {
             try {
                 BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
                 found.add(attributes.lastModifiedTime());
@@ -146,45 +162,26 @@ public final class PortTlsContexts {
         return found;
     }
 
-    private List<Path> paths() {
-        return Stream.of(files.all().stream(), outgoing.all().stream(), rules.revocations().stream())
-                .flatMap(paths -> paths)
-                .distinct()
-                .toList();
-    }
-
-    private Contexts load() throws IOException {
-        KeyMaterial own = KeyMaterial.load(files);
-        rules.protocols().requireSuiteFor(own.key(), files.key());
-        KeyMaterial shown = outgoing.equals(files) ? own : KeyMaterial.load(outgoing);
-        SslContextBuilder forServer = common(SslContextBuilder.forServer(own.key(), own.chain()));
-        SslContextBuilder forClient = common(SslContextBuilder.forClient().keyManager(shown.key(), shown.chain()));
-        if (own.authorities().isPresent()) {
-            trust(own.authorities().get(), forServer, forClient);
-        } else {
-            forClient.trustManager(InsecureTrustManagerFactory.INSTANCE);
-        }
-        return new Contexts(KeyMaterial.build(forServer, paths()), KeyMaterial.build(forClient, paths()));
-    }
-
-    private void trust(List<X509Certificate> authorities, SslContextBuilder forServer, SslContextBuilder forClient)
-            throws IOException {
-        Set<BigInteger> revoked = rules.revocations().isPresent()
-                ? Certificates.revoked(rules.revocations().get())
-                : Set.of();
-        forClient.trustManager(new PortTrustManager(authorities, chain -> rules.check(chain, revoked)));
-        forServer.clientAuth(ClientAuth.REQUIRE).trustManager(new PortTrustManager(authorities, chain -> {
-            rules.check(chain, revoked);
-            if (onlyServers) {
-                PortTrustManager.requireServer(chain);
+    /** Builds the usual contexts at once, so that files which they refuse are never put to use. */
+    private LoadedPortTls load() throws IOException {
+        LoadedPortTls fresh = new LoadedPortTls(setup);
+        fresh.certificates().forEach(providers::onCertificate);
+        SslProvider usual = providers.usual();
+        try {
+            build(fresh, usual);
+        } catch (IOException refused) {
+            fresh.release();
+            if (usual == SslProvider.JDK) {
+                throw refused;
             }
-        }));
+            build(fresh, SslProvider.JDK);
+            providers.keepToJdk("BoringSSL refuses the files: " + refused.getMessage());
+        }
+        return fresh;
     }
 
-    private SslContextBuilder common(SslContextBuilder builder) {
-        return builder.sslProvider(SslProvider.JDK)
-                .protocols(rules.protocols().versions())
-                .ciphers(rules.protocols().cipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
-                .applicationProtocolConfig(alpn);
+    private static void build(LoadedPortTls tls, SslProvider provider) throws IOException {
+        tls.context(provider, false);
+        tls.context(provider, true);
     }
 }

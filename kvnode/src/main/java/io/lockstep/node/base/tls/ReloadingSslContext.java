@@ -3,7 +3,9 @@ package io.lockstep.node.base.tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslProvider;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
@@ -14,14 +16,16 @@ import javax.net.ssl.SSLSessionContext;
 final class ReloadingSslContext extends SslContext {
     private final PortTlsContexts port;
     private final boolean client;
+    private final Supplier<SslProvider> provider;
 
-    ReloadingSslContext(PortTlsContexts port, boolean client) {
+    ReloadingSslContext(PortTlsContexts port, boolean client, Supplier<SslProvider> provider) {
         this.port = port;
         this.client = client;
+        this.provider = provider;
     }
 
-    private SslContext newest() {
-        return port.newest(client);
+    SslProvider provider() {
+        return provider.get();
     }
 
     @Override
@@ -31,26 +35,26 @@ final class ReloadingSslContext extends SslContext {
 
     @Override
     public List<String> cipherSuites() {
-        return newest().cipherSuites();
+        return port.withNewest(this, SslContext::cipherSuites);
     }
 
     @Override
     public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
-        return newest().applicationProtocolNegotiator();
+        return port.withNewest(this, SslContext::applicationProtocolNegotiator);
     }
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator allocator) {
-        return newest().newEngine(allocator);
+        return port.withNewest(this, context -> context.newEngine(allocator));
     }
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator allocator, String peerHost, int peerPort) {
-        return newest().newEngine(allocator, peerHost, peerPort);
+        return port.withNewest(this, context -> context.newEngine(allocator, peerHost, peerPort));
     }
 
     @Override
     public SSLSessionContext sessionContext() {
-        return newest().sessionContext();
+        return port.withNewest(this, SslContext::sessionContext);
     }
 }

@@ -30,7 +30,7 @@ public final class JoinClient {
             if (tls == null) {
                 builder.usePlaintext();
             } else {
-                builder.sslContext(PortTlsContexts.ofMembers(tls.member()).client());
+                builder.sslContext(PortTlsContexts.ofMembers(tls.member()).clientOfJdk());
             }
             channel = builder.build();
         } catch (IOException e) {

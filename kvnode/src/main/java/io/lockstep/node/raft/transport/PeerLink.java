@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.lockstep.node.base.tls.HandshakeFailure;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftConfig;
@@ -459,6 +460,6 @@ final class PeerLink implements OutboundStream.Owner {
         Throwable cause = status.getCause();
         return cause == null || cause.getMessage() == null
                 ? String.valueOf(status.getDescription())
-                : cause.getMessage();
+                : HandshakeFailure.inWords(cause.getMessage());
     }
 }

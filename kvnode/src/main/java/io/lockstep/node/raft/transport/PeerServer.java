@@ -110,11 +110,11 @@ final class PeerServer implements AutoCloseable {
 
     private static NettyServerBuilder builder(
             RaftConfig config, RaftConfig.Listener listener, @Nullable PortTlsContexts tls) {
-        if (tls != null && PeerTransport.isTlsOptional(config)) {
-            return NettyServerBuilder.forAddress(listener.address(), OptionalTlsNegotiator.credentials(tls.server()));
-        }
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(listener.address());
-        return listener.tls() ? builder.sslContext(Objects.requireNonNull(tls).server()) : builder;
+        boolean isOptional = PeerTransport.isTlsOptional(config);
+        return listener.tls() || isOptional
+                ? NettyServerBuilder.forAddress(
+                        listener.address(), PeerTlsNegotiator.credentials(Objects.requireNonNull(tls), isOptional))
+                : NettyServerBuilder.forAddress(listener.address());
     }
 
     private ServerCall.Listener<Inbound> open(ServerCall<Inbound, byte[]> call, Metadata headers) {

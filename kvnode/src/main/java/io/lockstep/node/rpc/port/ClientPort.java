@@ -166,7 +166,7 @@ public final class ClientPort implements AutoCloseable {
         return GrpcProtocolNegotiation.credentials(true, grpc -> {
             boolean probesOnly = status.isCatchingUp();
             return new TlsConnectionInitializer(
-                    (probesOnly ? forProbes : usual).server(),
+                    probesOnly ? forProbes : usual,
                     sniffer(address, grpc, probesOnly),
                     address.alsoPlain(),
                     handshakes,

@@ -2,13 +2,13 @@ package io.lockstep.node.rpc.port;
 
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.admission.ConnectingClients;
+import io.lockstep.node.base.tls.PortTlsContexts;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -26,7 +26,7 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
     /** The first byte of a TLS handshake. No HTTP request begins with it. */
     private static final int HANDSHAKE_RECORD = 22;
 
-    private final SslContext context;
+    private final PortTlsContexts tls;
     private final ProtocolSniffer sniffer;
     private final boolean alsoPlain;
     private final TlsHandshakeQueue handshakes;
@@ -37,12 +37,12 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
 
     /** @param alsoPlain whether a client that does not begin a handshake is served without TLS */
     TlsConnectionInitializer(
-            SslContext context,
+            PortTlsContexts tls,
             ProtocolSniffer sniffer,
             boolean alsoPlain,
             TlsHandshakeQueue handshakes,
             ConnectingClients connecting) {
-        this.context = context;
+        this.tls = tls;
         this.sniffer = sniffer;
         this.alsoPlain = alsoPlain;
         this.handshakes = handshakes;
@@ -97,7 +97,8 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
         long nowNanos = System.nanoTime();
         connecting.onWaitEnded(nowNanos - arrivedNanos, nowNanos);
         try {
-            SslHandler ssl = context.newHandler(ctx.alloc());
+            SslHandler ssl = tls.server(host).newHandler(ctx.alloc());
+            tls.watch(ssl, host);
             ssl.setCumulator(new CompactCumulator());
             ssl.setHandshakeTimeoutMillis(handshakes.timeoutMillis());
             Object client = ctx.channel().remoteAddress();

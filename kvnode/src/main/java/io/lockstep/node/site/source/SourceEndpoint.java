@@ -1,7 +1,10 @@
 package io.lockstep.node.site.source;
 
+import io.grpc.Attributes;
 import io.grpc.Channel;
+import io.grpc.ClientTransportFilter;
 import io.grpc.ConnectivityState;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
@@ -11,7 +14,11 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.proto.host.GrpcChannelBuilders;
 import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +37,13 @@ final class SourceEndpoint {
     private final EventLoops loops;
 
     private @Nullable ManagedChannel channel;
+    /** The channel that the native one has replaced. It stays open, since a caller may still hold it, and gRPC lets it go idle. */
+    private @Nullable ManagedChannel replaced;
+
+    private boolean isNative;
+    /** Whether the current channel's connection could also be made by BoringSSL. Written by event loops, read by callers. */
+    private volatile boolean fitsNative;
+
     private long reconnectedNanos;
     private boolean closed;
 
@@ -57,15 +71,25 @@ final class SourceEndpoint {
                     .asRuntimeException();
         }
         ManagedChannel usable = channel;
-        if (usable == null) {
+        if (usable == null || (fitsNative && !isNative)) {
+            isNative = usable != null;
+            fitsNative = false;
             usable = open();
-            channel = usable;
+            replaceWith(usable);
         } else if (usable.getState(false) == ConnectivityState.TRANSIENT_FAILURE
                 && System.nanoTime() - reconnectedNanos > RECONNECT_NANOS) {
             reconnectedNanos = System.nanoTime();
             usable.resetConnectBackoff();
         }
         return usable;
+    }
+
+    private void replaceWith(ManagedChannel fresh) {
+        if (replaced != null) {
+            replaced.shutdownNow();
+        }
+        replaced = channel;
+        channel = fresh;
     }
 
     boolean ignoresTlsSettings() {
@@ -86,7 +110,9 @@ final class SourceEndpoint {
             return builder.usePlaintext().build();
         }
         try {
-            return builder.sslContext(OutgoingTls.context(access.authorities(), access.certificate(), access.key()))
+            return builder.sslContext(
+                            OutgoingTls.context(access.authorities(), access.certificate(), access.key(), isNative))
+                    .addTransportFilter(new KeyObserver())
                     .build();
         } catch (IOException e) {
             throw Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException();
@@ -95,7 +121,7 @@ final class SourceEndpoint {
 
     /**
      * Handles a failure of this member. A broken TLS channel is dropped so that the next call rereads the certificate
-     * files, which may have been renewed.
+     * files, which may have been renewed, and begins with the JDK's TLS again.
      */
     void failed() {
         withoutSites = false;
@@ -112,14 +138,21 @@ final class SourceEndpoint {
     }
 
     void close() {
-        ManagedChannel old;
+        List<ManagedChannel> open;
         synchronized (this) {
             closed = true;
-            old = channel;
+            open = Stream.of(channel, replaced).filter(Objects::nonNull).toList();
             channel = null;
         }
-        if (old != null) {
-            old.shutdownNow();
+        open.forEach(ManagedChannel::shutdownNow);
+    }
+
+    private final class KeyObserver extends ClientTransportFilter {
+        @Override
+        public Attributes transportReady(Attributes connection) {
+            SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+            fitsNative = session != null && OutgoingTls.fitsNativeTls(session);
+            return connection;
         }
     }
 

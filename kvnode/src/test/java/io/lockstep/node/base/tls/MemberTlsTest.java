@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Handshakes between two members, without a network. */
+@Tag("tls")
 class MemberTlsTest {
     private static final int FLIGHTS = 5;
 
@@ -45,7 +46,9 @@ class MemberTlsTest {
 
     /** Empty: both sides accept. */
     private static String refusal(MemberTls caller, MemberTls callee) throws Exception {
-        SslHandler server = PortTlsContexts.ofMembers(callee).server().newHandler(ByteBufAllocator.DEFAULT);
+        SslHandler server = PortTlsContexts.ofMembers(callee)
+                .server(PortTlsContexts.ANY_HOST)
+                .newHandler(ByteBufAllocator.DEFAULT);
         SslHandler client =
                 PortTlsContexts.ofMembers(caller).client().newHandler(ByteBufAllocator.DEFAULT, "localhost", 1);
         server.setHandshakeTimeoutMillis(0);

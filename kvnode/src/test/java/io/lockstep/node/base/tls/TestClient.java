@@ -6,6 +6,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.fixtures.TestCa;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyStore;
@@ -50,7 +51,8 @@ public final class TestClient {
     }
 
     public SslContext forGrpc() throws SSLException {
-        SslContextBuilder builder = GrpcSslContexts.forClient().trustManager(trusted.certificate());
+        SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                .trustManager(trusted.certificate());
         if (own != null) {
             builder.keyManager(own.key(), own.certificate());
         }

@@ -49,6 +49,7 @@ import picocli.CommandLine;
 
 /** The addresses of the client port and what they demand, from the flags to the sockets. */
 @Tag("cluster")
+@Tag("tls")
 class ListenAddressesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String OK = "HTTP/1.1 200";

@@ -57,6 +57,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("timing")
 class PeerTransportTest {
@@ -391,6 +393,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Tag("tls")
     void tls_withCertificatesOfOneAuthority_works_andWithoutOrWithAnotherDoesNot() throws Exception {
         PeerTls good = TestCertificates.good();
         // Trusts this cluster, but shows a certificate of somebody else: only the server can refuse it.
@@ -435,6 +438,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Tag("tls")
     void tls_whenTheCaIsReplaced_linksLiveOn_andNewOnesNeedTheNewCaOnBothSides() throws Exception {
         TestCa first = new TestCa("first");
         TestCa next = new TestCa("next");
@@ -464,7 +468,25 @@ class PeerTransportTest {
                 .isEqualTo(text);
     }
 
+    @ParameterizedTest
+    @Tag("tls")
+    @ValueSource(strings = {"RSA", "Ed25519", "secp521r1"})
+    void tls_membersWithDifferentKindsOfKey_connectInBothDirections(String kind) throws Exception {
+        TestCa ca = new TestCa("ca");
+        PeerTls other = certificates("two", ca, "127.0.0.1");
+        ca.issueWithKey("member", kind)
+                .writeTo(
+                        other.member().files().certificate(),
+                        other.member().files().key());
+
+        PeerTransport here = start(one, 7, List.of(one, two), certificates("one", ca, "127.0.0.1"));
+        PeerTransport there = start(two, 7, List.of(one, two), other);
+
+        await().atMost(TIMEOUT).until(() -> here.isUsable(2) && there.isUsable(1));
+    }
+
     @Test
+    @Tag("tls")
     void tls_certificateForAnotherHost_isNotConnectedTo() throws Exception {
         TestCa ca = new TestCa("ca");
         PeerTransport here = start(one, 7, List.of(one, two), certificates("one", ca, "127.0.0.1"));
@@ -477,6 +499,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Tag("tls")
     void tls_keyOfAnotherCertificate_refusesToStartWithOneLine() throws Exception {
         PeerTls files = certificates("one", new TestCa("ca"), "127.0.0.1");
         new TestCa("ca")
@@ -507,6 +530,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Tag("tls")
     void join_withTls_isAnsweredOnlyToACertificateOfTheCluster() throws Exception {
         PeerTransport transport = start(one, 7, List.of(one, two), TestCertificates.good());
         JoinRequest request = JoinRequest.newBuilder().setPeerUrl("http://x:1").build();
@@ -531,6 +555,7 @@ class PeerTransportTest {
 
     /** One authority for clients and members: their certificates differ by what they are good for. */
     @Test
+    @Tag("tls")
     void join_withACertificateForClientsOnly_isNotAnswered() throws Exception {
         TestCa ca = new TestCa("both");
         ca.goodFor(KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth);

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pages and the gateway on a connection that gRPC uses too, as behind a reverse proxy. */
+@Tag("tls")
 class PagesOverHttp2Test {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final RpcLimits LIMITS = TestLimits.DEFAULTS;

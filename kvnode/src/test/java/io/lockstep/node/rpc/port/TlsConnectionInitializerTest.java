@@ -2,8 +2,12 @@ package io.lockstep.node.rpc.port;
 
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.base.admission.ConnectingClients;
 import io.lockstep.node.base.admission.TestAdmission;
+import io.lockstep.node.base.tls.PemFiles;
+import io.lockstep.node.base.tls.PortTlsContexts;
+import io.lockstep.node.base.tls.TlsRules;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -12,18 +16,19 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)
@@ -34,12 +39,13 @@ class TlsConnectionInitializerTest {
     private final TlsHandshakeQueue queue = new TlsHandshakeQueue(TIMEOUT, new TlsHandshakeFailureLog(line -> {}, 0));
 
     @Test
-    void clients_thatWaitToBeAccepted_areACrowd() throws Exception {
+    void clients_thatWaitToBeAccepted_areACrowd(@TempDir Path folder) throws Exception {
+        PemFiles files = new PemFiles(folder.resolve("crt"), folder.resolve("key"), Optional.empty());
+        new TestCa("ca").issue("server").writeTo(files.certificate(), files.key());
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         List<Socket> clients = new ArrayList<>();
         try {
-            Channel port =
-                    listenWithoutAccepting(loop, SslContextBuilder.forClient().build());
+            Channel port = listenWithoutAccepting(loop, new PortTlsContexts("port", files, TlsRules.NONE, "h2"));
             while (clients.size() < 20) {
                 Socket client = new Socket();
                 clients.add(client);
@@ -59,7 +65,7 @@ class TlsConnectionInitializerTest {
         }
     }
 
-    private Channel listenWithoutAccepting(EventLoopGroup loop, SslContext tls) throws InterruptedException {
+    private Channel listenWithoutAccepting(EventLoopGroup loop, PortTlsContexts tls) throws InterruptedException {
         return new ServerBootstrap()
                 .group(loop)
                 .channel(EpollServerSocketChannel.class)

@@ -13,6 +13,8 @@ import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.base.tls.LogLines;
 import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.base.tls.TestClient;
+import io.lockstep.node.base.tls.TlsProtocols;
+import io.lockstep.node.base.tls.TlsRules;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.http.HttpLimits;
 import java.io.ByteArrayOutputStream;
@@ -28,6 +30,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
@@ -36,10 +39,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS of the client port, on real sockets. */
 @Tag("timing")
+@Tag("tls")
 class TlsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String OK = "HTTP/1.1 200 OK";
@@ -70,7 +75,10 @@ class TlsTest {
     }
 
     private TestPort start(Optional<Path> trustedCa) throws IOException {
-        ClientTls tls = new ClientTls(certificate, key, trustedCa);
+        return start(new ClientTls(certificate, key, trustedCa));
+    }
+
+    private static TestPort start(ClientTls tls) throws IOException {
         return new TestPort(new FakeNode(), TestPort.LIMITS, HttpLimits.of(TestPort.LIMITS), Optional.of(tls));
     }
 
@@ -291,6 +299,58 @@ class TlsTest {
             assertThat(ann.get(port.address(), version, "/version")).doesNotContain(OK);
             TestClient afresh = new TestClient(ca, ca.issue("ann"));
             assertThat(afresh.get(port.address(), version, "/version")).doesNotContain(OK);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TLSv1.2, true", "TLSv1.3, true", "TLSv1.2, false", "TLSv1.3, false"})
+    void session_afterItsCertificateIsRevokedOrItsCaRemoved_isNotResumed(String version, boolean revokes)
+            throws Exception {
+        TestCa.Issued own = ca.issue("bob");
+        TestClient bob = new TestClient(ca, own);
+        Path revocations = Files.write(directory.resolve("crl"), ca.revoke());
+        TlsRules rules = new TlsRules(TlsProtocols.ALL, Optional.of(revocations), List.of(), List.of());
+        try (TestPort port = start(new ClientTls(certificate, key, Optional.of(trusted), rules))) {
+            long beganMillis = sessionStartMillis(bob, port, version);
+            assertThat(sessionStartMillis(bob, port, version)).as("resumed").isEqualTo(beganMillis);
+
+            if (revokes) {
+                Files.write(revocations, ca.revoke(own.certificate()));
+            } else {
+                new TestCa("next").writeTo(trusted);
+            }
+
+            // Each success leaves bob a session to resume, and a refusal needs a full handshake.
+            await().atMost(TIMEOUT)
+                    .until(() -> !bob.get(port.address(), version, "/version").contains(OK));
+        }
+    }
+
+    /** The answer is read, since the ticket of TLS 1.3 follows the handshake. */
+    private static long sessionStartMillis(TestClient client, TestPort port, String version) throws Exception {
+        try (SSLSocket socket = client.connect(port.address(), version)) {
+            SniffingTest.write(socket, "GET /version HTTP/1.1\r\nHost: x\r\n\r\n");
+            assertThat(SniffingTest.read(socket, 15)).isEqualTo(OK);
+            return socket.getSession().getCreationTime();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RSA", "secp384r1", "secp521r1", "Ed25519"})
+    void serverKey_ofEachKind_servesTheFirstAttempt(String kind) throws Exception {
+        ca.issueWithKey("server", kind).writeTo(certificate, key);
+        try (TestPort port = start(Optional.of(trusted))) {
+            assertThat(ann.get(port.address(), "TLSv1.3", "/version")).startsWith(OK);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TLSv1.3, secp521r1", "TLSv1.3, Ed25519", "TLSv1.2, Ed25519"})
+    void clientKey_thatBoringSslLacks_isServedOnceItTriesAgain(String version, String kind) throws Exception {
+        TestClient bob = new TestClient(ca, ca.issueWithKey("bob", kind));
+        try (TestPort port = start(Optional.of(trusted))) {
+            await().atMost(TIMEOUT)
+                    .until(() -> bob.get(port.address(), version, "/version").startsWith(OK));
         }
     }
 

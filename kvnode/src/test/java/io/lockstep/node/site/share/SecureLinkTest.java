@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 @Tag("full")
+@Tag("tls")
 class SecureLinkTest {
     @TempDir
     Path directory;

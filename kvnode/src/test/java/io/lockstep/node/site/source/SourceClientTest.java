@@ -36,6 +36,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
 class SourceClientTest {
@@ -133,14 +135,17 @@ class SourceClientTest {
         }
     }
 
-    @Test
-    void sourceWithTls_isReachedWithTheCertificatesOfTheSettings(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @Tag("tls")
+    @ValueSource(strings = {"secp256r1", "Ed25519"})
+    void sourceWithTls_isReachedWithTheCertificatesOfTheSettings(String kind, @TempDir Path directory)
+            throws Exception {
         TestCa ca = new TestCa("source");
         Path authorities = directory.resolve("ca.crt");
         Path certificate = directory.resolve("any.crt");
         Path key = directory.resolve("any.key");
         ca.writeTo(authorities);
-        ca.issue("any").writeTo(certificate, key);
+        ca.issueWithKey("any", kind).writeTo(certificate, key);
         NodeConfig config = NodeConfig.embedded(directory.resolve("data"))
                 .clientUrls("https://127.0.0.1:0")
                 .clientTls(new TlsFiles(certificate, key, Optional.of(authorities)))
@@ -158,6 +163,8 @@ class SourceClientTest {
                 await().atMost(TIMEOUT)
                         .ignoreExceptions()
                         .until(() -> client.head(TIMEOUT).get().revision() == 1);
+                // By now the client may have changed its provider of TLS.
+                assertThat(client.head(TIMEOUT).get().revision()).isEqualTo(1);
             }
             try (SourceClient client = client(endpoint, SiteAccess.NONE)) {
                 assertThatThrownBy(() -> client.head(TIMEOUT).get()).hasMessageContaining("UNAVAILABLE");

@@ -6,36 +6,41 @@ import io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
+import io.lockstep.node.base.tls.PortTlsContexts;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.util.List;
 
 /**
- * Lets the peer port accept connections with and without TLS, while the members switch over one by one. A connection's
- * first byte tells which kind it is. This needs grpc-netty's internal API, because gRPC would otherwise send its
- * preface before that byte arrives.
+ * Starts TLS on a connection to the peer port, and lets the port's contexts watch the handshake. While the members switch
+ * to TLS one by one, it also accepts connections without. A connection's first byte then tells which kind it is. This needs
+ * grpc-netty's internal API, because gRPC would otherwise send its preface before that byte arrives.
  */
-final class OptionalTlsNegotiator implements ProtocolNegotiator {
+final class PeerTlsNegotiator implements ProtocolNegotiator {
     private static final int TLS_HANDSHAKE = 22;
 
+    private final PortTlsContexts contexts;
+    private final boolean alsoPlain;
     private final ProtocolNegotiator tls;
     private final ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
 
-    private OptionalTlsNegotiator(SslContext context) {
-        this.tls = InternalProtocolNegotiators.serverTls(context);
+    private PeerTlsNegotiator(PortTlsContexts contexts, boolean alsoPlain) {
+        this.contexts = contexts;
+        this.alsoPlain = alsoPlain;
+        this.tls = InternalProtocolNegotiators.serverTls(contexts.server(PortTlsContexts.ANY_HOST));
     }
 
-    static ServerCredentials credentials(SslContext context) {
-        return InternalNettyServerCredentials.create(new OptionalTlsNegotiator(context));
+    static ServerCredentials credentials(PortTlsContexts contexts, boolean alsoPlain) {
+        return InternalNettyServerCredentials.create(new PeerTlsNegotiator(contexts, alsoPlain));
     }
 
     @Override
     public AsciiString scheme() {
-        return plain.scheme();
+        return (alsoPlain ? plain : tls).scheme();
     }
 
     @Override
@@ -46,14 +51,23 @@ final class OptionalTlsNegotiator implements ProtocolNegotiator {
             public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
                 if (event.getClass() != start.getClass()) {
                     super.userEventTriggered(ctx, event);
+                } else if (!alsoPlain) {
+                    negotiate(ctx, tls);
                 }
             }
 
             @Override
             protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-                ProtocolNegotiator chosen = in.getByte(in.readerIndex()) == TLS_HANDSHAKE ? tls : plain;
+                negotiate(ctx, in.getByte(in.readerIndex()) == TLS_HANDSHAKE ? tls : plain);
+            }
+
+            private void negotiate(ChannelHandlerContext ctx, ProtocolNegotiator chosen) {
                 ctx.pipeline().addAfter(ctx.name(), null, chosen.newHandler(grpc));
                 ctx.fireUserEventTriggered(start);
+                SslHandler handshake = ctx.pipeline().get(SslHandler.class);
+                if (handshake != null) {
+                    contexts.watch(handshake, PortTlsContexts.ANY_HOST);
+                }
                 ctx.pipeline().remove(this);
             }
         };

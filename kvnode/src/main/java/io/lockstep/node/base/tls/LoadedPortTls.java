@@ -1,0 +1,121 @@
+package io.lockstep.node.base.tls;
+
+import io.lockstep.proto.pem.Certificates;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** One reading of a port's files, with the contexts that are built from it on demand. It is not thread-safe. */
+final class LoadedPortTls {
+    /** BoringSSL keeps sessions outside the heap, at a few KiB each. Most clients resume by a ticket, which needs no entry. */
+    private static final int MAX_NATIVE_SESSIONS = 256;
+
+    private final Setup setup;
+    private final KeyMaterial own;
+    private final KeyMaterial shown;
+    private final Set<BigInteger> revoked;
+    private final Map<Kind, SslContext> contexts = new HashMap<>();
+
+    /**
+     * @param onlyServers whether the certificate of a connecting peer must also be valid for a server
+     * @param onTrusted gets the other side's certificate once it has passed all checks
+     */
+    record Setup(
+            MemberTls tls, boolean onlyServers, ApplicationProtocolConfig alpn, Consumer<X509Certificate> onTrusted) {}
+
+    private record Kind(SslProvider provider, boolean isClient) {}
+
+    /** @throws IOException with a one-line message that says what is wrong with the files */
+    LoadedPortTls(Setup setup) throws IOException {
+        MemberTls tls = setup.tls();
+        this.setup = setup;
+        this.own = KeyMaterial.load(tls.files());
+        tls.rules().protocols().requireSuiteFor(own.key(), tls.files().key());
+        this.shown =
+                tls.outgoing().isPresent() ? KeyMaterial.load(tls.outgoing().get()) : own;
+        this.revoked =
+                own.authorities().isPresent() && tls.rules().revocations().isPresent()
+                        ? Certificates.revoked(tls.rules().revocations().get())
+                        : Set.of();
+    }
+
+    /** Returns the port's own certificates and its CAs, whose kind of key the other sides usually share. */
+    List<X509Certificate> certificates() {
+        return Stream.concat(
+                        Stream.of(own.chain().get(0), shown.chain().get(0)),
+                        own.authorities().orElse(List.of()).stream())
+                .toList();
+    }
+
+    SslContext context(SslProvider provider, boolean isClient) throws IOException {
+        Kind kind = new Kind(provider, isClient);
+        SslContext context = contexts.get(kind);
+        if (context == null) {
+            TlsProtocols protocols = setup.tls().rules().protocols();
+            SslContextBuilder builder = (isClient ? forClient() : forServer())
+                    .sslProvider(provider)
+                    .protocols(protocols.versions())
+                    .ciphers(protocols.cipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
+                    .applicationProtocolConfig(setup.alpn());
+            if (provider != SslProvider.JDK) {
+                // netty passes the key through a store in memory, and the default kind spends 10,000 rounds of PBKDF2
+                // on it.
+                builder.keyStoreType("JKS").sessionCacheSize(MAX_NATIVE_SESSIONS);
+            }
+            context = KeyMaterial.build(builder, setup.tls().paths());
+            contexts.put(kind, context);
+        }
+        return context;
+    }
+
+    /** Frees the native memory of each context once its last connection has closed. */
+    void release() {
+        contexts.values().forEach(ReferenceCountUtil::release);
+        contexts.clear();
+    }
+
+    private SslContextBuilder forServer() throws IOException {
+        SslContextBuilder builder = SslContextBuilder.forServer(own.key(), own.chain());
+        return own.authorities().isEmpty()
+                ? builder
+                : builder.clientAuth(ClientAuth.REQUIRE).trustManager(trust(setup.onlyServers()));
+    }
+
+    private SslContextBuilder forClient() throws IOException {
+        SslContextBuilder builder = SslContextBuilder.forClient().keyManager(shown.key(), shown.chain());
+        return own.authorities().isEmpty()
+                ? builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
+                : builder.trustManager(trust(false));
+    }
+
+    private PortTrustManager trust(boolean onlyServers) throws IOException {
+        return new PortTrustManager(own.authorities().orElseThrow(), new Check(setup, revoked, onlyServers));
+    }
+
+    /** Native code holds the check, so it must not refer to the contexts: the collector could then never free them. */
+    private record Check(Setup setup, Set<BigInteger> revoked, boolean onlyServers) implements PortTrustManager.Check {
+        @Override
+        public void accept(X509Certificate[] chain) throws CertificateException {
+            setup.tls().rules().check(chain, revoked);
+            if (onlyServers) {
+                PortTrustManager.requireServer(chain);
+            }
+            setup.onTrusted().accept(chain[0]);
+        }
+    }
+}
