@@ -7,6 +7,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.AsyncKeyspace;
+import io.lockstep.client.ClientTls;
 import io.lockstep.client.Compare;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.GetOptions;
@@ -21,21 +22,25 @@ import io.lockstep.client.WatchListener;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The workload of {@link NodeAotTraining}: mostly puts, and some of every other common call. */
 final class AotTrainingClients {
     private static final int AT_A_TIME = 20;
     private static final int KEYS = 1_000;
+    private static final int CONNECTIONS_PER_ROUND = 20;
     private static final Duration TTL = Duration.ofSeconds(10);
 
     /** On a busy build machine the training run stops after this time, even if puts are left. */
@@ -49,6 +54,7 @@ final class AotTrainingClients {
     private final KvClient client;
 
     private final KvClient numbering;
+    private final KvClientBuilder builder;
     private final String member;
     private final Puts puts;
 
@@ -63,21 +69,29 @@ final class AotTrainingClients {
         }
     }
 
-    private AotTrainingClients(String member, Puts puts) {
-        KvClientBuilder builder = KvClient.builder().endpoints(member).timeout(TIMEOUT);
+    private AotTrainingClients(String member, Puts puts, Optional<Path> certificates) {
+        this.builder = KvClient.builder().endpoints(member).timeout(TIMEOUT);
+        certificates.ifPresent(folder -> builder.tls(new ClientTls(
+                Optional.of(folder.resolve("ca.crt")),
+                Optional.of(folder.resolve("client.crt")),
+                Optional.of(folder.resolve("client.key")))));
         this.numbering = builder.build();
         this.client = builder.numberedWrites(false).build();
         this.member = member;
         this.puts = puts;
     }
 
-    /** Takes a number of puts and the members' comma-separated URLs. Exits with 0 if every call succeeded. */
+    /**
+     * Takes a number of puts, the members' comma-separated URLs, and for TLS the folder of {@code kv certs}. Exits with 0 if
+     * every call succeeded.
+     */
     public static void main(String[] arguments) throws InterruptedException {
         Puts puts = new Puts(new AtomicInteger(Integer.parseInt(arguments[0])), System.nanoTime() + MAX_TIME.toNanos());
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Future<?>> all = new ArrayList<>();
         for (String member : arguments[1].split(",", -1)) {
-            AotTrainingClients clients = new AotTrainingClients(member, puts);
+            AotTrainingClients clients = new AotTrainingClients(
+                    member, puts, Stream.of(arguments).skip(2).findAny().map(Path::of));
             for (int writer = 0; writer < AT_A_TIME; writer++) {
                 int first = writer;
                 all.add(threads.submit(() -> clients.write(first)));
@@ -113,7 +127,9 @@ final class AotTrainingClients {
                 read(key(number));
                 change(key(number));
                 bulk(number);
-                if (number % 100 == 0) {
+                if (member.startsWith("https:")) {
+                    connect();
+                } else if (number % 100 == 0) {
                     monitor();
                 }
                 number++;
@@ -158,6 +174,15 @@ final class AotTrainingClients {
                         .toArray(Op[]::new)));
         client.keys().put("large/" + number % 100, "x".repeat(number % 10 == 0 ? 100_000 : 4_000));
         client.keys().list("large/");
+    }
+
+    /** Makes full handshakes, as the clients do that arrive after a restart. */
+    private void connect() {
+        for (int each = 0; each < CONNECTIONS_PER_ROUND; each++) {
+            try (KvClient fresh = builder.build()) {
+                InterruptibleWait.await(fresh.raw().range(GetOptions.DEFAULT.toRequest(PREFIX)));
+            }
+        }
     }
 
     /** Makes the calls of a monitoring system. */

@@ -6,6 +6,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.boot.process.NodeProcess;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,6 +15,8 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +25,8 @@ import java.util.concurrent.TimeUnit;
  * The training run for a node's class archive (CDS or AOT cache). It runs a typical workload on a cluster, so that the
  * JVM can archive the classes that a node loads and, from JDK 25 on, the profiles of its hot methods.
  *
- * <p>Three members run in this JVM, and their leader is killed, paused and stopped once. The clients run in another process, to
- * keep their code out of the archive.
+ * <p>Three members run in this JVM, and their leader is killed, paused and stopped once. Three more then run with TLS. The
+ * clients run in another process, to keep their code out of the archive.
  */
 public final class NodeAotTraining {
     /** Enough puts to profile the hot methods. The first argument lowers the number if only classes are archived. */
@@ -47,15 +50,30 @@ public final class NodeAotTraining {
         try (EmbeddedCluster cluster = EmbeddedCluster.builder(3)
                 .timing(Duration.ofMillis(100), Duration.ofSeconds(1))
                 .start()) {
-            done = use(cluster, puts);
+            done = use(cluster.endpoints(), puts);
             int leader = cluster.awaitLeader();
             cluster.kill(leader);
             cluster.restart(leader);
             cluster.awaitReady(TIMEOUT);
             handOver(cluster);
-            done &= use(cluster, PUTS_AFTER_THE_CRASH);
+            done &= use(cluster.endpoints(), PUTS_AFTER_THE_CRASH);
         }
-        System.exit(done ? 0 : 1);
+        System.exit(done && useWithTls(puts / 4) ? 0 : 1);
+    }
+
+    private static boolean useWithTls(int puts) throws IOException, InterruptedException {
+        Path folder = Files.createTempDirectory("kv-rehearsal");
+        try {
+            if (!succeeds("io.lockstep.cli.Kv", "certs", "--out", folder.toString())) {
+                return false;
+            }
+            try (AotTrainingTlsCluster cluster = new AotTrainingTlsCluster(folder)) {
+                String members = String.join(",", cluster.endpoints());
+                return succeeds(AotTrainingClients.class.getName(), Integer.toString(puts), members, folder.toString());
+            }
+        } finally {
+            DurableFiles.delete(folder);
+        }
     }
 
     /** Stops the leader while calls are in flight, some of them slow, so that a real handover loads no class while writes wait. */
@@ -101,22 +119,26 @@ public final class NodeAotTraining {
     }
 
     /** Runs the clients, and returns whether all their calls succeeded. */
-    private static boolean use(EmbeddedCluster cluster, int puts) throws IOException, InterruptedException {
-        Process clients = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path") + File.pathSeparator + ownFolder(),
-                        AotTrainingClients.class.getName(),
-                        Integer.toString(puts),
-                        String.join(",", cluster.endpoints()))
-                .inheritIO()
-                .start();
+    private static boolean use(List<String> members, int puts) throws IOException, InterruptedException {
+        return succeeds(AotTrainingClients.class.getName(), Integer.toString(puts), String.join(",", members));
+    }
+
+    /** Runs a main class in another process. */
+    private static boolean succeeds(String... classAndArguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                // Each new client puts its key into a store in memory.
+                "-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                "-cp",
+                System.getProperty("java.class.path") + File.pathSeparator + ownFolder()));
+        command.addAll(List.of(classAndArguments));
+        Process process = new ProcessBuilder(command).inheritIO().start();
         try {
-            return clients.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS) && clients.exitValue() == 0;
+            return process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS) && process.exitValue() == 0;
         } finally {
-            clients.destroyForcibly();
+            process.destroyForcibly();
         }
     }
 
