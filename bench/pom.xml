@@ -30,6 +30,11 @@
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-kvclient</artifactId>
     </dependency>
+    <!-- Provides the certificates of "kv certs". -->
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-cli</artifactId>
+    </dependency>
     <!-- Provides the charts, and the harness that starts servers. -->
     <dependency>
       <groupId>io.lockstep</groupId>
@@ -154,4 +159,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The package io.lockstep.fixtures. A build without tests does not make its jar. -->
+    <profile>
+      <id>fixtures-for-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.lockstep</groupId>
+          <artifactId>lockstep-proto</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -38,6 +38,8 @@ final class CompareCommand extends MeasurementCommand {
             List.of("--seconds", "--warmup", "--clients", "--rate", "--mix", "--followers", "--html");
     private static final List<String> NOT_WITH_CROWDS = List.of(
             "--light",
+            "--tls",
+            "--millicores",
             "--pairs",
             "--first-warmup",
             "--rate",
@@ -146,6 +148,9 @@ final class CompareCommand extends MeasurementCommand {
     ServerOptions servers = new ServerOptions();
 
     @Mixin
+    DeploymentOptions deployment = new DeploymentOptions();
+
+    @Mixin
     LoadOptions options = new LoadOptions();
 
     @Option(
@@ -214,11 +219,12 @@ final class CompareCommand extends MeasurementCommand {
         }
         requireWritable("--json", json);
         requireWritable("--html", html);
+        List<SystemUnderTest> both = deployment.apply(List.of(subjectSystem, peerSystem), servers.folder(), this);
         CpuStealTime start = CpuStealTime.now();
         if (light) {
-            compareLight(loads.get(0), subjectSystem, peerSystem);
+            compareLight(loads.get(0), both.get(0), both.get(1));
         } else {
-            compare(loads, subjectSystem, peerSystem);
+            compare(loads, both.get(0), both.get(1));
         }
         printLine("%s", CpuStealTime.now().since(start));
         return true;

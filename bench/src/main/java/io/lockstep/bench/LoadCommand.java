@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "load",
         description = {
             "Send a load to a running server of the etcd v3 API, and measure throughput and latency. The server must"
-                    + " allow calls without TLS and without a user.",
+                    + " allow calls without a password.",
             "",
             "Every load overwrites keys below bench/, even one that only reads. They stay until you run"
                     + " \"kv del bench/ --prefix\".",
@@ -43,7 +43,7 @@ final class LoadCommand extends MeasurementCommand {
             defaultValue = "put",
             paramLabel = "MIX",
             description =
-                    "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100, mixed, txn-100, txn-spread, put-4k, put-100k or list-500.")
+                    "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100, mixed, txn-100, txn-spread, put-4k, put-100k, list-500 or connect.")
     List<String> mixes = List.of();
 
     @Option(
@@ -75,6 +75,9 @@ final class LoadCommand extends MeasurementCommand {
                     + " for each endpoint.")
     @Nullable
     Integer connections;
+
+    @Mixin
+    TlsFileOptions tls = new TlsFileOptions();
 
     @Mixin
     LoadOptions options = new LoadOptions();
@@ -125,6 +128,7 @@ final class LoadCommand extends MeasurementCommand {
 
     private LoadSpec.Target target(List<LoadSpec> specs) {
         int most = specs.stream().mapToInt(LoadSpec::mostOutstanding).max().orElse(1);
-        return connections == null ? LoadSpec.Target.of(endpoints, most) : new LoadSpec.Target(endpoints, connections);
+        int count = connections == null ? LoadSpec.Target.connectionsFor(endpoints, most) : connections;
+        return new LoadSpec.Target(endpoints, count, tls.contextFor(endpoints));
     }
 }

@@ -73,6 +73,18 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("full")
+    void compare_withTlsAndACpuLimit_loadsTheFollowers_andLeavesNoFile() {
+        String command =
+                "compare --tls --millicores=500 --subject=etcd --followers --mix=put,connect --clients=2 --keys=100"
+                        + " --pairs=1 --seconds=1 --warmup=0 --first-warmup=0 --no-ceiling --dir=" + folder;
+
+        assertThat(execute(command.split(" ", -1))).as(err.toString()).isZero();
+        assertThat(out.toString()).containsPattern("connect +2 +[1-9]");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
     @Tag("soak")
     @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void compare_ofAllCrowds_countsEachClient() {

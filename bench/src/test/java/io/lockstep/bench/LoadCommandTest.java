@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.lockstep.bench.ceiling.NullServer;
+import io.lockstep.fixtures.TestCa;
+import io.lockstep.node.KvNode;
 import io.lockstep.node.boot.ports.TestPortAllocator;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.config.TlsFiles;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +51,30 @@ class LoadCommandTest {
     }
 
     @Test
+    @Tag("slow")
+    void load_withTls_needsTheClientsCertificate_alsoOnNewConnections() throws Exception {
+        TestCa ca = new TestCa("ca");
+        TlsFiles files = new TlsFiles(
+                Files.createFile(folder.resolve("crt")),
+                Files.createFile(folder.resolve("key")),
+                Optional.of(ca.writeTo(folder.resolve("ca"))));
+        ca.issue("any").writeTo(files.certificate(), files.key());
+        try (KvNode node = KvNode.start(NodeConfig.embedded(folder.resolve("data"))
+                .clientUrls("https://127.0.0.1:0")
+                .clientTls(files)
+                .build())) {
+            String load = "load --mix get,connect --no-preload --clients 2 --seconds 2 --warmup 0 --cacert "
+                    + folder.resolve("ca") + " --endpoints 127.0.0.1:"
+                    + node.clientAddresses().get(0).getPort();
+            String own = " --cert " + files.certificate() + " --key " + files.key();
+
+            assertThat(execute((load + own).split(" ", -1))).as(err.toString()).isZero();
+            assertThat(execute(load.split(" ", -1))).isOne();
+            assertThat(err.toString()).contains("connect: ");
+        }
+    }
+
+    @Test
     void load_withAWrongOption_isAUsageError() {
         assertThat(execute("load", "--mix", "nope")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(err.toString()).startsWith("unknown load nope: choose from put, get,");
@@ -57,7 +86,10 @@ class LoadCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             load --endpoints 127.0.0.1:99999        | the port of 127.0.0.1:99999 is 99999
-            load --endpoints https://127.0.0.1:2379 | needs TLS
+            load --endpoints https://a:1,http://b:1 | http://b:1 must begin with https://
+            load --cert FOLDER/a                    | --cert and --key belong together
+            load --cacert FOLDER/a                  | does not exist
+            compare --peer null --tls               | can't measure null
             load --json FOLDER                      | is a folder
             compare --peer null --html FOLDER/a/b   | create the folder
             micro --json FOLDER/a/b                 | create the folder

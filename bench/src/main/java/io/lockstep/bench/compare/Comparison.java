@@ -132,8 +132,8 @@ public final class Comparison {
     }
 
     private void beginWarmUps(Side side) throws IOException, InterruptedException {
-        if (side.system() instanceof SystemUnderTest.Etcd) {
-            return; // it has no JIT compiler
+        if (!side.system().hasJitCompiler()) {
+            return;
         }
         progress.accept("warming up " + side.system().label());
         for (LoadSpec load : loads) {
@@ -173,8 +173,10 @@ public final class Comparison {
 
     private Measured measure(Side side, LoadSpec load) throws IOException, InterruptedException {
         LoopbackCluster cluster = side.cluster();
-        List<String> endpoints =
-                followersOnly && side.system().hasFollowers() ? cluster.followers() : cluster.endpoints();
+        List<String> endpoints = new ArrayList<>(cluster.endpoints());
+        if (followersOnly && side.system().hasFollowers()) {
+            endpoints.remove(side.system().leaderOf(cluster));
+        }
         try (LoadClient client = side.system().connectLean(endpoints)) {
             return under(client, cluster, load.reseeded(++runs), () -> compactAndSettle(side.system(), cluster));
         }
@@ -184,7 +186,8 @@ public final class Comparison {
     private static void compactAndSettle(SystemUnderTest system, LoopbackCluster cluster)
             throws IOException, InterruptedException {
         if (system.keepsHistory()) {
-            try (GrpcConnections connections = new GrpcConnections(LoadSpec.Target.of(cluster.endpoints(), 1))) {
+            try (GrpcConnections connections =
+                    (GrpcConnections) system.connect(LoadSpec.Target.of(cluster.endpoints(), 1))) {
                 connections.compactAll();
             }
         }

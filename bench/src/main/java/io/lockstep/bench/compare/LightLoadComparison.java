@@ -1,7 +1,7 @@
 package io.lockstep.bench.compare;
 
 import io.lockstep.bench.compare.LightLoadTarget.Visit;
-import io.lockstep.bench.load.LeanConnections;
+import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.RunLatencies;
@@ -44,10 +44,10 @@ public record LightLoadComparison(LoadSpec lone, int pairs, int warmUpSeconds, P
         WarmUp.generator(List.of(lone, light()), warmUpSeconds, folder);
         List<PairedRatio> cold = compareCold(List.of(subject, peer));
         try (LoopbackCluster peerCluster = LoopbackCluster.start(peer, folder);
-                LightLoadTarget theirs = new LightLoadTarget(peerCluster)) {
+                LightLoadTarget theirs = new LightLoadTarget(peer, peerCluster)) {
             WarmUp ofPeer = warmUp(theirs);
             try (LoopbackCluster subjectCluster = LoopbackCluster.start(subject, folder);
-                    LightLoadTarget ours = new LightLoadTarget(subjectCluster)) {
+                    LightLoadTarget ours = new LightLoadTarget(subject, subjectCluster)) {
                 WarmUp ofSubject = warmUp(ours);
                 return new Result(cold, List.of(ofPeer, ofSubject), compare(ours, theirs));
             }
@@ -66,7 +66,7 @@ public record LightLoadComparison(LoadSpec lone, int pairs, int warmUpSeconds, P
     /** Calls all members as soon as they answer. Even a search for the leader would give their compilers time. */
     private RunLatencies firstSeconds(SystemUnderTest system) throws IOException, InterruptedException {
         try (LoopbackCluster cluster = LoopbackCluster.start(system, folder);
-                LeanConnections members = new LeanConnections(cluster.endpoints())) {
+                LoadClient members = system.connectLean(cluster.endpoints())) {
             double cpuBefore = cluster.usage().cpuSeconds();
             RunLatencies run = new LoadGenerator(members).turn(light(), FIRST_SECONDS);
             progress.accept(NumberFormatting.figure(

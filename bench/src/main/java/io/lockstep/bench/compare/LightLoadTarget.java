@@ -1,6 +1,6 @@
 package io.lockstep.bench.compare;
 
-import io.lockstep.bench.load.LeanConnections;
+import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadSpec;
@@ -23,15 +23,17 @@ final class LightLoadTarget implements AutoCloseable {
         }
     }
 
+    private final SystemUnderTest system;
     private final LoopbackCluster cluster;
     private final int leader;
-    private final LeanConnections atLeader;
-    private final LeanConnections atFollower;
+    private final LoadClient atLeader;
+    private final LoadClient atFollower;
     private long seed;
 
-    LightLoadTarget(LoopbackCluster cluster) throws InterruptedException {
+    LightLoadTarget(SystemUnderTest system, LoopbackCluster cluster) throws IOException, InterruptedException {
+        this.system = system;
         this.cluster = cluster;
-        this.leader = cluster.leader();
+        this.leader = system.leaderOf(cluster);
         this.atLeader = connect(leader);
         try {
             this.atFollower = connect((leader + 1) % cluster.endpoints().size());
@@ -41,8 +43,8 @@ final class LightLoadTarget implements AutoCloseable {
         }
     }
 
-    private LeanConnections connect(int member) {
-        return new LeanConnections(List.of(cluster.endpoints().get(member)));
+    private LoadClient connect(int member) throws IOException {
+        return system.connectLean(List.of(cluster.endpoints().get(member)));
     }
 
     Visit visit(LoadSpec load, Duration each) throws IOException, InterruptedException {
@@ -62,7 +64,7 @@ final class LightLoadTarget implements AutoCloseable {
     }
 
     void requireSameLeader() throws InterruptedException {
-        if (cluster.leader() != leader) {
+        if (system.leaderOf(cluster) != leader) {
             throw new LoadFailedException("a leader has changed, so the roles are mixed: repeat the run");
         }
     }

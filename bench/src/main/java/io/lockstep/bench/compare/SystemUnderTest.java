@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.Version;
 
 /** A system that can be measured, and how its members are started. */
-public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
+public interface SystemUnderTest extends LoopbackCluster.Servers {
     /** The prefix of a name that selects Lockstep with more JVM options. */
     String LOCKSTEP_WITH = "lockstep=";
 
@@ -56,7 +56,29 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
 
     /** Opens the connections of a comparison: one to each endpoint, from the cheapest client that there is. */
     default LoadClient connectLean(List<String> endpoints) throws IOException {
-        return new LeanConnections(endpoints);
+        return new LeanConnections(endpoints, null);
+    }
+
+    /** Returns the number of the leader, from 0. */
+    default int leaderOf(LoopbackCluster cluster) throws InterruptedException {
+        return cluster.leader();
+    }
+
+    default boolean hasJitCompiler() {
+        return true;
+    }
+
+    /** A member from the class path has no launcher, so this chooses its compiler as the launcher would. */
+    default SystemUnderTest withCompilerFor(int millicores) {
+        return this;
+    }
+
+    /** The given options come last, so they win. */
+    private static List<String> compilerFor(int millicores, List<String> javaOptions) {
+        List<String> quick = List.of("-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.1");
+        return millicores >= 1_000
+                ? javaOptions
+                : Stream.concat(quick.stream(), javaOptions.stream()).toList();
     }
 
     /** Whether the system supports the calls of this load. */
@@ -114,6 +136,11 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
         }
 
         @Override
+        public boolean hasJitCompiler() {
+            return false;
+        }
+
+        @Override
         public List<String> command(ServerKind.Launch launch) {
             List<String> command =
                     new ArrayList<>(List.of(binary.toAbsolutePath().toString()));
@@ -130,6 +157,11 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
             if (!LockstepServer.isPresent()) {
                 throw new IllegalArgumentException(LockstepServer.MAIN_CLASS + " is not on the class path");
             }
+        }
+
+        @Override
+        public SystemUnderTest withCompilerFor(int millicores) {
+            return new Lockstep(label, compilerFor(millicores, javaOptions));
         }
 
         @Override
@@ -185,6 +217,11 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
         @Override
         public String label() {
             return patch.getFileName().toString().replace(".patch", "");
+        }
+
+        @Override
+        public SystemUnderTest withCompilerFor(int millicores) {
+            return new Patched(patch, compilerFor(millicores, javaOptions));
         }
 
         @Override
@@ -284,6 +321,11 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
         @Override
         public int members() {
             return system.members();
+        }
+
+        @Override
+        public SystemUnderTest withCompilerFor(int millicores) {
+            return new Wrapped(before, system.withCompilerFor(millicores), after);
         }
 
         @Override

@@ -109,7 +109,7 @@ public record WarmUp(String what, double seconds, double compilerCores, boolean 
     }
 
     private static void run(LoopbackCluster server, LoadSpec load) throws IOException, InterruptedException {
-        try (LeanConnections connection = new LeanConnections(server.endpoints())) {
+        try (LeanConnections connection = new LeanConnections(server.endpoints(), null)) {
             new LoadGenerator(connection).run(load);
         }
     }

@@ -7,7 +7,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.HashSet;
@@ -56,10 +55,7 @@ final class Crowd implements AutoCloseable {
         }
         loop.register(channel);
         if (tls != null) {
-            // Without a host name no session is resumed. Separate clients could not share theirs either.
-            SslHandler handler = tls.newHandler(channel.alloc(), handshakes);
-            handler.setHandshakeTimeoutMillis(0); // the connection has its own
-            channel.pipeline().addLast(handler);
+            channel.pipeline().addLast(Sockets.newTlsHandler(tls, channel, handshakes));
         }
         Connection connection = new Connection(channel, endpoint, Connection.Tuning.TYPICAL_CLIENT);
         open.add(connection);

@@ -16,6 +16,7 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.bench.compare.SystemUnderTest;
 import io.lockstep.bench.http2.Connection;
+import io.lockstep.bench.http2.Sockets;
 import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.harness.cluster.LoopbackCluster;
@@ -83,7 +84,8 @@ public final class CrowdCluster implements AutoCloseable {
     /** Uses TLS on both ports. The clients trust any certificate, since they only call these members, on loopback. */
     public static CrowdCluster withTls(SystemUnderTest system, int size, Path parent)
             throws IOException, InterruptedException {
-        SslContextBuilder tls = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+        SslContextBuilder tls = GrpcSslContexts.configure(
+                SslContextBuilder.forClient(), Sockets.hasNativeTls() ? SslProvider.OPENSSL : SslProvider.JDK);
         return new CrowdCluster(
                 system,
                 size,

@@ -12,8 +12,12 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.KVGrpc;
+import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.StatusRequest;
+import io.lockstep.api.StatusResponse;
+import io.lockstep.harness.process.Wait;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -28,8 +32,10 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +50,12 @@ public final class GrpcConnections extends LoadClient {
     private static final Metadata.Key<String> GRPC_TIMEOUT =
             Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER);
     private static final long CLOSE_TIMEOUT_SECONDS = 10;
+    private static final long LEADER_POLL_MILLIS = 100;
 
     private final EventLoopGroup eventLoops;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
+    private final Dialer dialer;
     private final String timeout;
 
     /** Set before the first call; null if only the server enforces the timeout. */
@@ -63,15 +71,21 @@ public final class GrpcConnections extends LoadClient {
      */
     public GrpcConnections(LoadSpec.Target target, Duration callTimeout) {
         // gRPC's retries are off, because preparing for them costs time in every call.
-        this(targets(target), callTimeout, NettyChannelBuilder::disableRetry);
+        this(targets(target), target, callTimeout, NettyChannelBuilder::disableRetry);
     }
 
-    private GrpcConnections(List<String> targets, Duration callTimeout, Consumer<NettyChannelBuilder> options) {
+    private GrpcConnections(
+            List<String> targets,
+            LoadSpec.Target servers,
+            Duration callTimeout,
+            Consumer<NettyChannelBuilder> options) {
         timeout = callTimeout.toMillis() + "m";
         boolean epoll = Epoll.isAvailable();
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         Class<? extends SocketChannel> channelType = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
         eventLoops = new MultiThreadIoEventLoopGroup(EVENT_LOOPS, new DefaultThreadFactory("bench-io", true), io);
+        SslContext tls = servers.tls();
+        dialer = new Dialer(eventLoops.next(), servers.endpoints(), tls);
         for (String target : targets) {
             NettyChannelBuilder channel = NettyChannelBuilder.forTarget(target)
                     .usePlaintext()
@@ -79,6 +93,9 @@ public final class GrpcConnections extends LoadClient {
                     .channelType(channelType)
                     .directExecutor()
                     .maxInboundMessageSize(Integer.MAX_VALUE);
+            if (tls != null) {
+                channel.useTransportSecurity().sslContext(tls);
+            }
             options.accept(channel);
             channels.add(channel.build());
         }
@@ -103,12 +120,11 @@ public final class GrpcConnections extends LoadClient {
 
     /** Connects as etcd's client does: one connection to each member, and round robin over the members that are up. */
     public static GrpcConnections toMembersThatAreUp(List<String> endpoints, @Nullable SslContext tls) {
-        return new GrpcConnections(List.of(EndpointListResolver.target(endpoints)), CALL_TIMEOUT, channel -> {
-            channel.defaultLoadBalancingPolicy("round_robin");
-            if (tls != null) {
-                channel.useTransportSecurity().sslContext(tls);
-            }
-        });
+        return new GrpcConnections(
+                List.of(EndpointListResolver.target(endpoints)),
+                new LoadSpec.Target(endpoints, 1, tls),
+                CALL_TIMEOUT,
+                channel -> channel.defaultLoadBalancingPolicy("round_robin"));
     }
 
     /** Returns a connection for calls outside a load. {@code turn} is taken modulo the number of connections. */
@@ -129,6 +145,8 @@ public final class GrpcConnections extends LoadClient {
             start(connection, KVGrpc.getTxnMethod(), puts.request(), completion);
         } else if (operation instanceof Operation.Range range) {
             start(connection, KVGrpc.getRangeMethod(), range.request(), completion);
+        } else if (operation instanceof Operation.Connect connect) {
+            dialer.callOnce(connection, connect, completion);
         } else if (operation instanceof Operation.Cas cas) {
             start(connection, KVGrpc.getTxnMethod(), cas.request(), completion);
         }
@@ -178,6 +196,25 @@ public final class GrpcConnections extends LoadClient {
         public void onClose(Status status, Metadata trailers) {
             completion.done(response, status);
         }
+    }
+
+    /** Returns the index of a connection to the leader, after waiting for one. */
+    public int awaitLeader() {
+        return Wait.poll(
+                        CALL_TIMEOUT,
+                        LEADER_POLL_MILLIS,
+                        () -> IntStream.range(0, channels.size())
+                                .filter(this::leads)
+                                .findAny(),
+                        OptionalInt::isPresent)
+                .orElseThrow(() -> new LoadFailedException("no member says that it leads"));
+    }
+
+    private boolean leads(int connection) {
+        StatusResponse status = MaintenanceGrpc.newBlockingStub(channel(connection))
+                .withDeadlineAfter(CALL_TIMEOUT)
+                .status(StatusRequest.getDefaultInstance());
+        return status.getLeader() == status.getHeader().getMemberId();
     }
 
     /** Compacts all history, and waits until one member has removed it. */

@@ -8,15 +8,13 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.bench.http2.Connection;
 import io.lockstep.bench.http2.MessageDeframer;
 import io.lockstep.bench.http2.Sockets;
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslContext;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client of a comparison: one thread, and one connection to each endpoint. It shares the machine with the servers,
@@ -24,45 +22,28 @@ import java.util.concurrent.TimeUnit;
  * {@link GrpcConnections}: it discards responses as they arrive, sends no deadlines, and never reconnects.
  */
 public final class LeanConnections extends LoadClient {
-    private static final int MIN_READ_BYTES = 16 << 10;
-    private static final int MAX_READ_BYTES = 256 << 10;
     private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
     private final EventLoop eventLoop = Sockets.newEventLoop("bench-io").next();
     private final List<Connection> connections = new ArrayList<>();
+    private final Dialer dialer;
 
     /**
      * Connects, and waits for the handshakes.
      *
+     * @param tls null for plain text
      * @throws LoadFailedException if an endpoint can't be reached
      */
-    public LeanConnections(List<String> endpoints) {
-        try {
-            endpoints.forEach(endpoint -> connections.add(awaitConnection(endpoint)));
-        } catch (RuntimeException e) {
-            close();
-            throw e;
+    public LeanConnections(List<String> endpoints, @Nullable SslContext tls) {
+        dialer = new Dialer(eventLoop, endpoints, tls);
+        for (String endpoint : endpoints) {
+            try {
+                connections.add(dialer.connect(connections.size()).join());
+            } catch (CompletionException e) {
+                close();
+                throw new LoadFailedException("the member at " + endpoint + " accepts no connection");
+            }
         }
-    }
-
-    private Connection awaitConnection(String endpoint) {
-        CompletableFuture<Connection> ready =
-                eventLoop.submit(() -> connect(endpoint)).syncUninterruptibly().getNow();
-        try {
-            return ready.join();
-        } catch (CompletionException e) {
-            throw new LoadFailedException("the member at " + endpoint + " accepts no connection");
-        }
-    }
-
-    private CompletableFuture<Connection> connect(String endpoint) {
-        Channel channel = Sockets.newChannel();
-        channel.config()
-                .setAllocator(PooledByteBufAllocator.DEFAULT)
-                .setRecvByteBufAllocator(
-                        new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
-        eventLoop.register(channel);
-        return new Connection(channel, endpoint, Connection.Tuning.THROUGHPUT).connect();
     }
 
     @Override
@@ -75,6 +56,8 @@ public final class LeanConnections extends LoadClient {
     void start(int connection, Operation operation, Completion completion) {
         if (!eventLoop.inEventLoop()) {
             eventLoop.execute(() -> start(connection, operation, completion));
+        } else if (operation instanceof Operation.Connect connect) {
+            dialer.callOnce(connection, connect, completion);
         } else if (operation instanceof Operation.Cas cas) {
             compareAndSet(connections.get(connection), cas, completion);
         } else {

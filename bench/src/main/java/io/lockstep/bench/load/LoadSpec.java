@@ -1,8 +1,10 @@
 package io.lockstep.bench.load;
 
 import com.google.protobuf.ByteString;
+import io.netty.handler.ssl.SslContext;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The description of a load. A load ends after a fixed time, and has at most {@code clients} calls in flight (closed
@@ -104,22 +106,28 @@ public record LoadSpec(
     }
 
     /**
-     * The endpoints of a load ({@code host:port}, optionally with {@code http://}) and the total number of connections.
+     * The endpoints of a load ({@code host:port}, optionally with a scheme) and the total number of connections.
+     *
+     * @param tls null for plain text
      */
-    public record Target(List<String> endpoints, int connections) {
+    public record Target(
+            List<String> endpoints,
+            int connections,
+            @Nullable SslContext tls) {
         public static final int MAX_CONNECTIONS = 1_000;
 
         public Target {
+            String scheme = tls == null ? "http://" : "https://";
             endpoints = endpoints.stream()
-                    .map(endpoint -> endpoint.startsWith("http://") ? endpoint.substring("http://".length()) : endpoint)
+                    .map(endpoint -> endpoint.startsWith(scheme) ? endpoint.substring(scheme.length()) : endpoint)
                     .toList();
             if (endpoints.isEmpty()) {
                 throw new IllegalArgumentException("at least one endpoint is needed");
             }
             for (String endpoint : endpoints) {
-                if (endpoint.startsWith("https://")) {
-                    throw new IllegalArgumentException(
-                            "endpoint " + endpoint + " needs TLS, which the benchmarks lack: name a port without it");
+                if (endpoint.matches("https?://.*")) {
+                    throw new IllegalArgumentException("endpoint " + endpoint + " must begin with " + scheme
+                            + (tls == null ? ", since this measurement has no TLS" : ", since TLS is in use"));
                 }
                 if (!endpoint.matches("[^:/]+:\\d{1,5}")) {
                     throw new IllegalArgumentException("endpoint " + endpoint + " is not host:port");
@@ -129,9 +137,18 @@ public record LoadSpec(
             within("connections", connections, 1, MAX_CONNECTIONS);
         }
 
+        /** Uses plain text. */
+        public Target(List<String> endpoints, int connections) {
+            this(endpoints, connections, null);
+        }
+
         /** Uses one connection for each client, but at least one and at most four for each endpoint. */
         public static Target of(List<String> endpoints, int clients) {
-            return new Target(endpoints, Math.max(endpoints.size(), Math.min(clients, 4 * endpoints.size())));
+            return new Target(endpoints, connectionsFor(endpoints, clients));
+        }
+
+        public static int connectionsFor(List<String> endpoints, int clients) {
+            return Math.max(endpoints.size(), Math.min(clients, 4 * endpoints.size()));
         }
     }
 

@@ -24,6 +24,9 @@ sealed interface Operation {
 
     record Range(RangeRequest request) implements Operation {}
 
+    /** A read on a new connection, which is closed afterwards. */
+    record Connect(RangeRequest request) implements Operation {}
+
     /** A compare-and-set of the key with this number. */
     record Cas(TxnRequest request, int key) implements Operation {}
 }

@@ -74,6 +74,11 @@ final class OperationSource {
             case TXN_100 -> puts(first(number, RANGE_KEYS), first(number, RANGE_KEYS) + RANGE_KEYS);
             case TXN_SPREAD -> spreadPuts();
             case LIST_500 -> range(number, LIST_KEYS, false);
+            case CONNECT ->
+                new Operation.Connect(RangeRequest.newBuilder()
+                        .setKey(key(number))
+                        .setSerializable(true)
+                        .build());
             case GET -> get(key(number), false);
             case STALE_GET -> get(key(number), true);
             case TXN_CAS -> cas(number);

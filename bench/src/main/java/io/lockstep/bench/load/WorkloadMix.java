@@ -29,7 +29,9 @@ public enum WorkloadMix {
     /** Puts of 100 KiB, on a tenth of the keys. */
     PUT_100K(false),
     /** Linearizable reads of 500 neighbouring values of 4 KiB. */
-    LIST_500(true);
+    LIST_500(true),
+    /** New connections, each with a full handshake and one stale read. */
+    CONNECT(false);
 
     private final boolean reads;
 
@@ -49,7 +51,7 @@ public enum WorkloadMix {
             case PUT_100K ->
                 new LoadSpec.KeySpec(
                         Math.max(1, usual.count() / 10), usual.zipf(), 100 << 10, usual.prefix() + "k100/");
-            case PUT, GET, STALE_GET, TXN_CAS, RANGE_100, STALE_RANGE_100, MIXED, TXN_100, TXN_SPREAD -> usual;
+            case PUT, GET, STALE_GET, TXN_CAS, RANGE_100, STALE_RANGE_100, MIXED, TXN_100, TXN_SPREAD, CONNECT -> usual;
         };
     }
 

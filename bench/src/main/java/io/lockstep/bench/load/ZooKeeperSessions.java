@@ -35,7 +35,7 @@ public final class ZooKeeperSessions extends LoadClient {
     public static boolean serves(WorkloadMix mix) {
         return switch (mix) {
             case PUT, GET, STALE_GET, MIXED, PUT_4K, PUT_100K -> true;
-            case TXN_CAS, RANGE_100, STALE_RANGE_100, TXN_100, TXN_SPREAD, LIST_500 -> false;
+            case TXN_CAS, RANGE_100, STALE_RANGE_100, TXN_100, TXN_SPREAD, LIST_500, CONNECT -> false;
         };
     }
 

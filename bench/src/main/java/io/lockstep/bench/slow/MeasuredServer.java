@@ -3,7 +3,6 @@ package io.lockstep.bench.slow;
 import io.lockstep.bench.compare.SystemUnderTest;
 import io.lockstep.harness.server.ServerKind;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Lets the clusters of the fault tests start a system with the same command line as the other benchmarks. */
 record MeasuredServer(SystemUnderTest system, List<String> extraFlags) implements ServerKind {
@@ -20,25 +19,8 @@ record MeasuredServer(SystemUnderTest system, List<String> extraFlags) implement
         }
     }
 
-    /** A member from the class path has no launcher, so this chooses its compiler as the launcher would. */
     MeasuredServer underCpuLimit(int millicores) {
-        if (millicores >= 1_000) {
-            return this;
-        }
-        SystemUnderTest limited = system;
-        if (system instanceof SystemUnderTest.Lockstep own) {
-            limited = new SystemUnderTest.Lockstep(own.label(), withQuickCompiler(own.javaOptions()));
-        } else if (system instanceof SystemUnderTest.Patched patched) {
-            limited = new SystemUnderTest.Patched(patched.patch(), withQuickCompiler(patched.javaOptions()));
-        }
-        return new MeasuredServer(limited, extraFlags);
-    }
-
-    /** The given options come last, so they win. */
-    private static List<String> withQuickCompiler(List<String> javaOptions) {
-        return Stream.concat(
-                        Stream.of("-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.1"), javaOptions.stream())
-                .toList();
+        return new MeasuredServer(system.withCompilerFor(millicores), extraFlags);
     }
 
     boolean isEtcd() {

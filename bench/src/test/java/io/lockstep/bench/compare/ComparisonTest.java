@@ -93,12 +93,11 @@ class ComparisonTest {
 
     @Test
     @Tag("full")
-    void followers_areAllButTheLeader() throws Exception {
+    void leader_asTheLoadsConnectionsFindIt_isThatOfTheHarness() throws Exception {
         try (LoopbackCluster cluster = LoopbackCluster.start(SystemUnderTest.named("lockstep", JAVA_OPTIONS), folder)) {
-            List<String> followers = cluster.followers();
+            SystemUnderTest deployed = new DeployedSystem(SystemUnderTest.named("lockstep", JAVA_OPTIONS), null, 0);
 
-            assertThat(followers).hasSize(2).isSubsetOf(cluster.endpoints());
-            assertThat(followers).doesNotContain(cluster.endpoints().get(cluster.leader()));
+            assertThat(deployed.leaderOf(cluster)).isEqualTo(cluster.leader());
         }
     }
 

@@ -41,7 +41,7 @@ class LeanConnectionsTest {
     @Test
     void calls_ofEveryMix_succeed_andOnlyACompareAndSetHasAResponse() throws Exception {
         try (NullServer server = new NullServer(0);
-                LoadClient client = new LeanConnections(List.of(server.endpoint()))) {
+                LoadClient client = new LeanConnections(List.of(server.endpoint()), null)) {
             assertThat(((TxnResponse) call(client, WorkloadMix.TXN_CAS).get().response()).getSucceeded())
                     .isTrue();
             for (WorkloadMix mix : WorkloadMix.values()) {
@@ -65,7 +65,7 @@ class LeanConnectionsTest {
                 })
                 .build()
                 .start();
-        try (LoadClient client = new LeanConnections(List.of("127.0.0.1:" + server.getPort()))) {
+        try (LoadClient client = new LeanConnections(List.of("127.0.0.1:" + server.getPort()), null)) {
             Status refused = call(client, WorkloadMix.GET).get().status();
             assertThat(refused.getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
             assertThat(refused.getDescription()).contains("KV/Range");
@@ -87,7 +87,7 @@ class LeanConnectionsTest {
             notListening.bind(new InetSocketAddress("127.0.0.1", 0));
             String endpoint = "127.0.0.1:" + notListening.getLocalPort();
 
-            assertThatThrownBy(() -> new LeanConnections(List.of(endpoint)))
+            assertThatThrownBy(() -> new LeanConnections(List.of(endpoint), null))
                     .hasMessage("the member at " + endpoint + " accepts no connection");
         }
     }

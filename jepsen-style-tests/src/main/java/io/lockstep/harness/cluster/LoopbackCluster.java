@@ -193,12 +193,6 @@ public final class LoopbackCluster implements AutoCloseable {
         }
     }
 
-    /** Returns the endpoints of all members but the leader. */
-    public List<String> followers() throws InterruptedException {
-        String leader = endpoints().get(leader());
-        return endpoints().stream().filter(endpoint -> !endpoint.equals(leader)).toList();
-    }
-
     /** The members' processes, in the order of the endpoints. */
     public List<ProcessHandle> processes() {
         return servers.stream().map(ServerProcess::handle).toList();
