@@ -127,13 +127,21 @@ class DroppedCallsTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     @Tag("timing")
-    void finiteStream_whenThePortCloses_getsTheTimeToFinish() throws Exception {
-        try (TestPort port = portWithLongSnapshots();
+    void finiteStream_whenThePortCloses_getsTheTimeToFinish(boolean isList) throws Exception {
+        try (TestPort port = isList ? portWithALargeValue() : portWithLongSnapshots();
                 RawHttp2 client = clientThatReadsLittle(port)) {
-            client.call(1, MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance())
-                    .await(Http2FrameTypes.DATA);
+            if (isList) {
+                client.call(
+                        1,
+                        KVGrpc.getRangeStreamMethod(),
+                        RangeRequest.newBuilder().setKey(KEY).build());
+            } else {
+                client.call(1, MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
+            }
+            client.await(Http2FrameTypes.DATA);
 
             CompletableFuture<Void> closed = CompletableFuture.runAsync(port.port::close);
             client.await(Http2FrameTypes.GO_AWAY);

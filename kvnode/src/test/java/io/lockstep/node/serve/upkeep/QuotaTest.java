@@ -209,6 +209,21 @@ class QuotaTest {
     }
 
     @Test
+    void valuesThatCompress_ofTwiceTheQuota_areAccepted() {
+        try (EmbeddedCluster cluster = oneWithQuota(8_000_000)) {
+            Channel channel = cluster.channel(0);
+            for (int key = 0; key < 540; key++) {
+                kv(channel).put(putRequest("z" + key, ByteString.copyFrom(new byte[30_000])));
+                if (key % 50 == 49) {
+                    maintenance(channel).defragment(DefragmentRequest.getDefaultInstance());
+                }
+            }
+
+            assertThat(status(channel).getErrorsList()).isEmpty();
+        }
+    }
+
+    @Test
     void warning_afterARestartWithoutDeadData_advisesNoDefragmentation() {
         try (EmbeddedCluster cluster = oneWithQuota(8_000_000)) {
             putMany(cluster.channel(0), "kept", 6_500_000, 30_000);
