@@ -2,7 +2,6 @@ package io.lockstep.node.rpc.auth;
 
 import com.google.protobuf.ByteString;
 import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jwt.JWTClaimNames;
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -46,6 +45,7 @@ public final class JwtTokens implements AuthTokenProvider {
     private static final int LOG_IN_BYTES = 16;
 
     private final JwtKeys keys;
+    private final VerifiedJwtCache signatures;
     private final Duration ttl;
     private final LongSupplier wallMillis;
     private final Issuers issuers;
@@ -60,6 +60,7 @@ public final class JwtTokens implements AuthTokenProvider {
 
     public JwtTokens(JwtKeys keys, Duration ttl, LongSupplier wallMillis, Issuers issuers) {
         this.keys = keys;
+        this.signatures = new VerifiedJwtCache(keys);
         this.ttl = ttl;
         this.wallMillis = wallMillis;
         this.issuers = issuers;
@@ -99,13 +100,10 @@ public final class JwtTokens implements AuthTokenProvider {
     @Override
     public @Nullable Principal principal(String token, Permissions now) {
         try {
-            SignedJWT signed = SignedJWT.parse(token);
-            JWSAlgorithm named = signed.getHeader().getAlgorithm();
-            // Verify with the configured algorithm, never with one that the token names.
-            if (!named.equals(keys.algorithm()) || !signed.verify(keys.verifier())) {
+            JWTClaimsSet claims = signatures.claimsOf(token);
+            if (claims == null) {
                 return null;
             }
-            JWTClaimsSet claims = signed.getJWTClaimsSet();
             String user = claims.getStringClaim(USER);
             Long revision = claims.getLongClaim(REVISION);
             if (user == null || user.isEmpty() || revision == null) {

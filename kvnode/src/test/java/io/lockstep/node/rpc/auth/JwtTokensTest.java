@@ -2,10 +2,13 @@ package io.lockstep.node.rpc.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
@@ -22,6 +25,7 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Date;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -75,6 +79,27 @@ class JwtTokensTest {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec(curve));
         return generator.generateKeyPair();
+    }
+
+    @Test
+    void token_usedAgain_isVerifiedOnce_andStillExpires() throws Exception {
+        JwtKeys real = keys("HS256");
+        AtomicInteger verifications = new AtomicInteger();
+        MACVerifier counting = new MACVerifier(SECRET) {
+            @Override
+            public boolean verify(JWSHeader header, byte[] content, Base64URL signature) throws JOSEException {
+                verifications.incrementAndGet();
+                return super.verify(header, content, signature);
+            }
+        };
+        JwtTokens tokens = tokens(new JwtKeys(real.algorithm(), counting, real.signer()), 1);
+        String token = tokens.issue("ann", USERS);
+
+        assertThat(tokens.principal(token, USERS)).isNotNull().isEqualTo(tokens.principal(token, USERS));
+        assertThat(verifications).hasValue(1);
+
+        nowMillis += Duration.ofMinutes(6).toMillis();
+        assertThat(tokens.principal(token, USERS)).isNull();
     }
 
     private Path pem(String type, byte[] der) throws IOException {
