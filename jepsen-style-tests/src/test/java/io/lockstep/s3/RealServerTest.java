@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,6 +183,11 @@ final class RealServerTest {
         assertThat(failureAt(server.url(BUCKET))).contains("AWS_CA_BUNDLE must name a PEM file", "ca.pem");
         Path other = new TestCa("authority").writeTo(temp.resolve("ca.pem"));
         assertThat(failureAt(server.url(BUCKET))).contains("add the authority's certificate to " + other);
+
+        Store running = open(server.url(BUCKET));
+        assertThatThrownBy(() -> running.put("renewed", new byte[1])).hasMessageContaining("not trusted");
+        Files.write(other, Files.readAllBytes(server.caBundle));
+        running.put("renewed", new byte[1]);
     }
 
     @Test

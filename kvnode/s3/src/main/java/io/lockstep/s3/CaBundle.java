@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,25 +25,61 @@ record CaBundle(String file, String setting) {
                         settings.ofProfile("ca_bundle").map(file -> new CaBundle(file, "the AWS profile's ca_bundle")));
     }
 
+    /** The file is read now, and again whenever a server is not trusted, since its CA may have been renewed. */
     TrustManager[] trust() {
+        return new TrustManager[] {new Renewing()};
+    }
+
+    /** The JDK wraps it with the checks of names and algorithms. */
+    private final class Renewing implements X509TrustManager {
+        /** Written and read by the threads that connect. */
+        private volatile X509TrustManager current = read();
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            try {
+                current.checkServerTrusted(chain, authType);
+            } catch (CertificateException untrusted) {
+                try {
+                    current = read();
+                } catch (SetupException unreadable) {
+                    untrusted.addSuppressed(unreadable);
+                    throw untrusted;
+                }
+                current.checkServerTrusted(chain, authType);
+            }
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            current.checkClientTrusted(chain, authType);
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return current.getAcceptedIssuers();
+        }
+    }
+
+    private X509TrustManager read() {
         try {
             List<X509Certificate> all = new ArrayList<>(Certificates.read(Path.of(file)));
-            all.addAll(List.of(((X509TrustManager) managers(null)[0]).getAcceptedIssuers()));
+            all.addAll(List.of(manager(null).getAcceptedIssuers()));
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             for (X509Certificate authority : all) {
                 store.setCertificateEntry("ca" + store.size(), authority);
             }
-            return managers(store);
+            return manager(store);
         } catch (IOException | GeneralSecurityException e) {
             throw new SetupException(setting + " must name a PEM file with certificates: " + ExceptionMessages.of(e));
         }
     }
 
     /** @param store null for the JVM's */
-    private static TrustManager[] managers(@Nullable KeyStore store) throws GeneralSecurityException {
+    private static X509TrustManager manager(@Nullable KeyStore store) throws GeneralSecurityException {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
-        return factory.getTrustManagers();
+        return (X509TrustManager) factory.getTrustManagers()[0];
     }
 }
