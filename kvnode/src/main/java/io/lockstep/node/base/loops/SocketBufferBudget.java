@@ -44,7 +44,7 @@ final class SocketBufferBudget {
             EpollTcpInfo tcp = socket.tcpInfo();
             int bytes = reserve(tcp.rtt());
             socket.closeFuture().addListener(closed -> release(bytes));
-            // A buffer of fewer than a few packets stalls the sender. Only the loopback has packets that large.
+            // A buffer of fewer than a few packets stalls the sender. So the loopback and jumbo frames may keep theirs.
             if (bytes != KERNELS_BYTES && bytes >= 4 * tcp.advmss()) {
                 socket.config().setReceiveBufferSize(bytes / 2); // Linux doubles it
             }
