@@ -84,13 +84,17 @@ func TestExamples(t *testing.T) {
 	}
 	time.Sleep(500 * time.Millisecond) // From now on, the bound guarantees that a read sees the put.
 
-	found, err := readRecent(ctx, client, "greeting")
-	if err != nil || len(found.Kvs) != 1 || found.Kvs[0].Version != 1 {
-		t.Fatalf("the key should have been written once, but the read returns %v, %v", found, err)
-	}
 	// Lockstep's fields of the header are unknown to this client. 1002 says how the read was served, and 3 means bounded.
-	if header := found.Header.String(); !regexp.MustCompile(`1002: ?3`).MatchString(header) {
-		t.Errorf("the read was not served by its bound: %s", header)
+	// An idle node renews its proof only once a second, so the first read may have to ask the leader.
+	for bounded := false; !bounded; {
+		found, err := readRecent(ctx, client, "greeting")
+		if err != nil {
+			t.Fatalf("no read was served by its bound: %v", err)
+		}
+		if len(found.Kvs) != 1 || found.Kvs[0].Version != 1 {
+			t.Fatalf("the key should have been written once, but the read returns %v", found)
+		}
+		bounded = regexp.MustCompile(`1002: ?3`).MatchString(found.Header.String())
 	}
 
 	page, pageErr := os.ReadFile("../../../docs/use/other-languages.md")
