@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.epoll.EpollTcpInfo;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -44,13 +45,22 @@ final class SocketBufferBudget {
             EpollTcpInfo tcp = socket.tcpInfo();
             int bytes = reserve(tcp.rtt());
             socket.closeFuture().addListener(closed -> release(bytes));
-            // A buffer of fewer than a few packets stalls the sender. So the loopback and jumbo frames may keep theirs.
-            if (bytes != KERNELS_BYTES && bytes >= 4 * tcp.advmss()) {
-                socket.config().setReceiveBufferSize(bytes / 2); // Linux doubles it
-            }
+            fixedSize(bytes, tcp.advmss())
+                    .ifPresent(size -> socket.config().setReceiveBufferSize(size / 2)); // Linux doubles it
         } catch (ChannelException unsupported) {
             // Some sandboxes lack these options. The connection works without them.
         }
+    }
+
+    /**
+     * Returns the size to set for a reservation, unless the kernel sizes the buffer. A buffer of fewer than four packets stalls
+     * the sender, so jumbo frames get more than is reserved, and the loopback's packets are too large for a fixed size.
+     */
+    static OptionalInt fixedSize(int reservedBytes, long packetBytes) {
+        long leastBytes = 4 * packetBytes;
+        return reservedBytes == KERNELS_BYTES || leastBytes > Math.max(reservedBytes, KERNELS_BYTES)
+                ? OptionalInt.empty()
+                : OptionalInt.of((int) Math.max(reservedBytes, leastBytes));
     }
 
     /** Returns the size of a new connection's receive buffer, which counts until {@link #release}. */

@@ -24,6 +24,17 @@ class SocketBufferBudgetTest {
     }
 
     @Test
+    void smallestBuffer_holdsFourPackets_exceptOnTheLoopback() {
+        int smallest = SocketBufferBudget.MIN_BYTES;
+
+        assertThat(SocketBufferBudget.fixedSize(smallest, 1_448)).hasValue(smallest);
+        assertThat(SocketBufferBudget.fixedSize(smallest, 8_949)).hasValue(35_796);
+        assertThat(SocketBufferBudget.fixedSize(smallest, 65_483)).isEmpty();
+        assertThat(SocketBufferBudget.fixedSize(SocketBufferBudget.KERNELS_BYTES, 1_448))
+                .isEmpty();
+    }
+
+    @Test
     void farClient_inACrowdOfNearOnes_getsALargeBuffer() {
         reserve(3_700, NEAR_MICROS);
 
