@@ -3,7 +3,6 @@ package io.lockstep.node.rpc.auth;
 import com.google.protobuf.ByteString;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSHeader;
-import com.nimbusds.jwt.JWTClaimNames;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.lockstep.api.auth.User;
@@ -18,9 +17,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Signed tokens (JWT) that name their user, so members need not store them. A token names the auth revision at which
@@ -34,16 +36,10 @@ import org.jspecify.annotations.Nullable;
  * So it checks a token without the digest as etcd does.
  */
 public final class JwtTokens implements AuthTokenProvider {
-    private static final String USER = "username";
-    private static final String REVISION = "revision";
-    /**
-     * The JWT claim with the digest of the cluster id and the password hash. etcd and Lockstep 0.1.0 neither write nor
-     * read it.
-     */
-    private static final String LOG_IN = "login";
+    private static final Logger LOG = LoggerFactory.getLogger(JwtTokens.class);
+    private static final long MILLIS_PER_MINUTE = 60_000;
 
-    private static final int LOG_IN_BYTES = 16;
-
+    private final AtomicLong explainedMinute = new AtomicLong(-1);
     private final JwtKeys keys;
     private final VerifiedJwtCache signatures;
     private final Duration ttl;
@@ -74,9 +70,9 @@ public final class JwtTokens implements AuthTokenProvider {
      */
     public String issue(String user, Permissions checked) {
         JWTClaimsSet claims = new JWTClaimsSet.Builder()
-                .claim(USER, user)
-                .claim(REVISION, checked.revision())
-                .claim(LOG_IN, logIn(checked.user(user)))
+                .claim(JwtClaims.USER, user)
+                .claim(JwtClaims.REVISION, checked.revision())
+                .claim(JwtClaims.LOG_IN, logIn(checked.user(user)))
                 .expirationTime(new Date(wallMillis.getAsLong() + ttl.toMillis()))
                 .build();
         SignedJWT token = new SignedJWT(new JWSHeader.Builder(keys.algorithm()).build(), claims);
@@ -94,41 +90,51 @@ public final class JwtTokens implements AuthTokenProvider {
                 .putLong(issuers.clusterId())
                 .put(password.asReadOnlyByteBuffer())
                 .array());
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, LOG_IN_BYTES));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, JwtClaims.LOG_IN_BYTES));
     }
 
     @Override
     public @Nullable Principal principal(String token, Permissions now) {
         try {
-            JWTClaimsSet claims = signatures.claimsOf(token);
-            if (claims == null) {
-                return null;
-            }
-            String user = claims.getStringClaim(USER);
-            Long revision = claims.getLongClaim(REVISION);
-            if (user == null || user.isEmpty() || revision == null) {
-                return null;
-            }
-            Principal principal = new Principal(user, revision);
-            String logIn = claims.getStringClaim(LOG_IN);
-            boolean isFromOutside = logIn == null && keys.signer().isEmpty();
-            boolean expires = claims.getExpirationTime() != null;
-            // No change of users would ever end a token with a future revision.
-            boolean counts = isFromOutside
-                    ? Long.compareUnsigned(revision, now.revision()) <= 0
-                            && (expires || !claims.getClaims().containsKey(JWTClaimNames.EXPIRATION_TIME))
-                    : expires && isOfThisCluster(principal, logIn, now);
-            return counts && isCurrent(claims) ? principal : null;
-        } catch (ParseException | JOSEException | RuntimeException forged) {
-            return null;
+            JwtClaims claims = signatures.claimsOf(token);
+            return claims == null ? null : principal(claims, now);
+        } catch (ParseException wrongClaim) {
+            return refuse(String.valueOf(wrongClaim.getMessage()));
         }
     }
 
-    private boolean isCurrent(JWTClaimsSet claims) {
+    private @Nullable Principal principal(JwtClaims claims, Permissions now) {
         long nowMillis = wallMillis.getAsLong();
-        Date from = claims.getNotBeforeTime();
-        Date until = claims.getExpirationTime();
-        return (from == null || from.getTime() <= nowMillis) && (until == null || until.getTime() > nowMillis);
+        Principal principal = new Principal(claims.user(), claims.revision());
+        if (claims.hasExpired(nowMillis)) {
+            // Our own tokens expire all the time, and their clients log in again.
+            return claims.logIn() == null ? refuse("it has expired (exp, in seconds since 1970)") : null;
+        }
+        if (!claims.hasBegun(nowMillis)) {
+            return refuse("it is not valid yet (nbf, in seconds since 1970)");
+        }
+        if (claims.logIn() == null && keys.signer().isEmpty()) {
+            // No change of users would ever end a token with a future revision.
+            return Long.compareUnsigned(claims.revision(), now.revision()) <= 0
+                    ? principal
+                    : refuse("its revision is above the auth revision, which is " + now.revision());
+        }
+        if (claims.expirySeconds().isPresent() && isOfThisCluster(principal, claims.logIn(), now)) {
+            return principal;
+        }
+        return refuse(
+                claims.logIn() == null
+                        ? "it is from another issuer: to accept such tokens, remove priv-key from --auth-token"
+                        : "it was issued by another cluster, or for another password");
+    }
+
+    /** The client gets only etcd's error, so the log gives the reason, at most once a minute. */
+    private @Nullable Principal refuse(String reason) {
+        long minute = wallMillis.getAsLong() / MILLIS_PER_MINUTE;
+        if (explainedMinute.getAndSet(minute) != minute) {
+            LOG.warn("refused a JWT with the right signature, because {}", reason);
+        }
+        return null;
     }
 
     private boolean isOfThisCluster(Principal principal, @Nullable String logIn, Permissions now) {

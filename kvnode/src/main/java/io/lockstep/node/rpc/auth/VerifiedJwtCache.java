@@ -3,9 +3,9 @@ package io.lockstep.node.rpc.auth;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import java.text.ParseException;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,33 +15,48 @@ import org.jspecify.annotations.Nullable;
 final class VerifiedJwtCache {
     private static final int MAX_BYTES = 4 << 20;
     private static final int BYTES_PER_ENTRY = 512;
-    /** The parsed claims take several times the space of their text. */
-    private static final int BYTES_PER_CHARACTER = 4;
+    /** The user's name is kept in the token and in its claims. */
+    private static final int BYTES_PER_CHARACTER = 2;
 
     private final JwtKeys keys;
-    private final Cache<String, JWTClaimsSet> verified = CacheBuilder.newBuilder()
+    private final Cache<String, JwtClaims> verified = CacheBuilder.newBuilder()
             .maximumWeight(MAX_BYTES)
-            .<String, JWTClaimsSet>weigher((token, claims) -> BYTES_PER_ENTRY + BYTES_PER_CHARACTER * token.length())
+            .<String, JwtClaims>weigher((token, claims) -> BYTES_PER_ENTRY + BYTES_PER_CHARACTER * token.length())
             .build();
 
     VerifiedJwtCache(JwtKeys keys) {
         this.keys = keys;
     }
 
-    /** Returns null if the signature is wrong. */
+    /**
+     * Returns null unless the token is a JWT with the right signature.
+     *
+     * @throws ParseException if such a token has wrong claims
+     */
     @Nullable
-    JWTClaimsSet claimsOf(String token) throws ParseException, JOSEException {
-        JWTClaimsSet known = verified.getIfPresent(token);
+    JwtClaims claimsOf(String token) throws ParseException {
+        JwtClaims known = verified.getIfPresent(token);
         if (known != null) {
             return known;
         }
-        SignedJWT signed = SignedJWT.parse(token);
-        // Verify with the configured algorithm, never with one that the token names.
-        if (!signed.getHeader().getAlgorithm().equals(keys.algorithm()) || !signed.verify(keys.verifier())) {
+        Map<String, Object> payload = verifiedPayload(token);
+        if (payload == null) {
             return null;
         }
-        JWTClaimsSet claims = signed.getJWTClaimsSet();
+        JwtClaims claims = JwtClaims.of(payload);
         verified.put(token, claims);
         return claims;
+    }
+
+    private @Nullable Map<String, Object> verifiedPayload(String token) {
+        try {
+            SignedJWT signed = SignedJWT.parse(token);
+            // Verify with the configured algorithm, never with one that the token names.
+            return signed.getHeader().getAlgorithm().equals(keys.algorithm()) && signed.verify(keys.verifier())
+                    ? signed.getPayload().toJSONObject()
+                    : null;
+        } catch (ParseException | JOSEException | RuntimeException forged) {
+            return null;
+        }
     }
 }

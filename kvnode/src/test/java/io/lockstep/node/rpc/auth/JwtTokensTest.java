@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.crypto.RSASSASigner;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JwtTokensTest {
@@ -224,6 +227,30 @@ class JwtTokensTest {
         assertThat(issuing.principal(outsideToken(past, future), USERS)).isNull();
         String ofAnotherCluster = tokens(keys("RS256"), 2).issue("ann", USERS);
         assertThat(verifying.principal(ofAnotherCluster, USERS)).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "nbf":1799038140000000000  | false
+            "nbf":1809038140000000000  | false
+            "nbf":null                 | false
+            "exp":1799038740000000000  | true
+            "exp":null                 | false
+            "exp":"tomorrow"           | false
+            "exp":0                    | false
+            "login":"ann@example.com"  | true
+            "jti":42,"iss":1,"iat":"x" | true
+            """)
+    void token_ofAnOutsideIssuer_withUnusualClaims(String claims, boolean isAccepted) throws Exception {
+        keys("RS256");
+        JwtTokens verifying = tokens(JwtKeys.load("RS256", dir.resolve("PUBLIC-KEY"), null), 1);
+        JWSObject token = new JWSObject(
+                new JWSHeader(JWSAlgorithm.RS256),
+                new Payload("{\"username\":\"root\",\"revision\":7," + claims + "}"));
+        token.sign(new RSASSASigner(rsa.getPrivate()));
+
+        assertThat(verifying.principal(token.serialize(), USERS))
+                .isEqualTo(isAccepted ? new Principal("root", 7) : null);
     }
 
     private static String outsideToken(@Nullable Date from, @Nullable Date until) throws Exception {
