@@ -91,7 +91,7 @@ public final class Kv {
         if (named.get(0).equals("archive")) {
             commandLine = commandLine.withoutConnection();
         }
-        if (readsArchive(command, commandLine)
+        if (usesServerClasses(command, commandLine)
                 && !ExternalModuleCommands.hasServer()
                 && SubprocessCommandRunner.isPossible()) {
             return SubprocessCommandRunner.run(
@@ -142,12 +142,11 @@ public final class Kv {
     }
 
     /** The launcher gives these commands the server's classes, but only if their name is the first argument. */
-    private static boolean readsArchive(CommandTable.Row command, SplitCommandLine commandLine) {
+    private static boolean usesServerClasses(CommandTable.Row command, SplitCommandLine commandLine) {
         return switch (command.name()) {
-            case "archive status", "archive verify", "archive log" -> true;
-            case "undo", "snapshot save", "recover" ->
+            case "undo", "snapshot save" ->
                 commandLine.rest().stream().anyMatch(word -> word.matches("--archive(=.*)?"));
-            default -> false;
+            default -> command.needsServer() && !command.isDelegated();
         };
     }
 
