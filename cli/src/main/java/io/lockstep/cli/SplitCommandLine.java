@@ -23,6 +23,7 @@ record SplitCommandLine(List<String> command, List<String> rest) {
             "--key",
             "--user",
             "--password",
+            "--auth-jwt-token",
             "--dial-timeout",
             "--keepalive-time",
             "--keepalive-timeout",

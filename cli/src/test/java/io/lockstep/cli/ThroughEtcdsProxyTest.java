@@ -85,6 +85,26 @@ class ThroughEtcdsProxyTest {
     }
 
     @Test
+    void history_afterACompaction_listsWhatIsLeft() {
+        kv(proxyEndpoint, "put", "past", "older");
+        long revision = overwriteBehindTheProxy("past");
+        kv(proxyEndpoint, "compact", String.valueOf(revision));
+
+        KvRun.Result history = kv(proxyEndpoint, "history", "past");
+
+        assertThat(history.exitCode()).as(history.err()).isZero();
+        assertThat(history.out()).contains("new").doesNotContain("old");
+    }
+
+    @Test
+    void tokenOfEtcdctl_isRefusedWithWhatToUse() {
+        KvRun.Result refused = kv(proxyEndpoint, "--auth-jwt-token", "secret", "get", "k");
+
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.err()).contains("--cert and --key").doesNotContain("secret");
+    }
+
+    @Test
     void minimumRevision_thatTheProxyDrops_isStillMet() {
         long revision = overwriteBehindTheProxy("session");
         RangeRequest.Builder read = RangeRequest.newBuilder()

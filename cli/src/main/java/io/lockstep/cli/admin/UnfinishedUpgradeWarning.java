@@ -41,7 +41,8 @@ public final class UnfinishedUpgradeWarning {
                 .map(StatusResponse::getLockstepVersion)
                 .filter(theirs -> isOlder(theirs, own))
                 .findFirst()
-                .map(theirs -> "but a member still runs " + theirs + ", and this kv is " + own
+                .map(theirs -> "only the upgrade to " + theirs + " is finished, because a member still runs " + theirs
+                        + ", and this kv is " + own
                         + ": to upgrade to that, restart each member with it, and then run this command again");
     }
 

@@ -227,6 +227,7 @@ public final class ConnectionOptions {
     /** As {@link #open}, for a command that needs several clients. It asks for a missing password only once. */
     public KvClientBuilder builder(Console console, boolean inputIsTaken, boolean lasts) {
         List<Endpoint> members = new ArrayList<>(endpoints(console).values());
+        etcdctl.requireNoToken();
         etcdctl.warn(console);
         KvClientBuilder builder = KvClient.builder()
                 .endpoints(members)

@@ -37,11 +37,12 @@ public final class ErrorExplainer {
         }
         if (failed.code() == Status.Code.UNIMPLEMENTED && failed.reason().contains("lockstep.site.")) {
             return failed.endpoint()
-                    + " is an etcd or Lockstep 0.1.0, which knows nothing of sites: send the command to"
-                    + " its standby with --endpoints; to list its changes, use \"kv site lost --since REVISION\"";
+                    + " is an etcd, etcd's proxy or Lockstep 0.1.0, which knows nothing of sites: send the command to"
+                    + " its standby, or to a member behind the proxy, with --endpoints; to list an etcd's changes, use \"kv site lost --since REVISION\"";
         }
         if (failed.code() == Status.Code.UNIMPLEMENTED && failed.reason().contains("lockstep.share.")) {
-            return failed.endpoint() + " is an etcd or a Lockstep older than 0.3.0, which can't share a prefix";
+            return failed.endpoint()
+                    + " is an etcd, etcd's proxy or a Lockstep older than 0.3.0, which can't share a prefix";
         }
         String advice = advice(failed, loggedIn);
         String what = text(failed) + away(failed.made());
@@ -177,6 +178,10 @@ public final class ErrorExplainer {
     public static String nextStep(String text) {
         if (text.endsWith("etcdserver: user name is empty")) {
             return "authentication is on: log in with --user NAME, or set LOCKSTEP_USER";
+        }
+        if (text.endsWith("can't issue tokens")) {
+            return "ask a member that has that key, or leave out --user and give a user's client certificate with"
+                    + " --cert and --key";
         }
         if (text.endsWith("etcdserver: root user does not exist")) {
             return "add that user first with \"kv user add root\"";

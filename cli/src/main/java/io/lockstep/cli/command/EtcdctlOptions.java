@@ -11,6 +11,9 @@ import picocli.CommandLine.Option;
 
 /** The other global options of etcdctl. They are accepted for the sake of existing scripts, and hidden in the help. */
 public final class EtcdctlOptions {
+    private static final String OTHER_CREDENTIALS =
+            "log in with --user NAME, or give a user's client certificate with --cert and --key";
+
     @Option(names = "--dial-timeout", hidden = true, converter = DurationConverter.OrZero.class)
     @Nullable
     Duration dialTimeout;
@@ -31,6 +34,10 @@ public final class EtcdctlOptions {
             hidden = true)
     @Nullable
     String domain;
+
+    @Option(names = "--auth-jwt-token", hidden = true)
+    @Nullable
+    String token;
 
     // The remaining options have no effect.
 
@@ -103,7 +110,17 @@ public final class EtcdctlOptions {
         }
     }
 
+    /** Refuses a token, since the command would otherwise run as another user. */
+    void requireNoToken() {
+        if (token != null) {
+            throw CommandFailed.usage("kv can't send a token (--auth-jwt-token): " + OTHER_CREDENTIALS);
+        }
+    }
+
     void warn(Console console) {
+        if (console.environment("ETCDCTL_AUTH_JWT_TOKEN").isPresent()) {
+            console.note("kv: ETCDCTL_AUTH_JWT_TOKEN has no effect: " + OTHER_CREDENTIALS);
+        }
         if (skipsVerification) {
             console.note("kv: --insecure-skip-tls-verify has no effect: the server's certificate is always checked, so"
                     + " name it or its CA with --cacert");

@@ -130,7 +130,8 @@ public record TimeToRevisionLookup(KvClient client, Consistency consistency, Con
         }
         return failed.code() == Status.Code.UNIMPLEMENTED
                 ? new CommandFailed(
-                        "this server does not record the times of changes (that needs Lockstep 0.4.0 or newer): give a revision")
+                        "this server does not know the times of changes (that needs Lockstep 0.4.0 or newer, without"
+                                + " etcd's proxy in front of it): give a revision")
                 : failed;
     }
 }

@@ -151,7 +151,8 @@ public final class KeyHistoryReader {
                     .build()));
             return true;
         } catch (ClientException failed) {
-            if (failed.code() == Status.Code.OUT_OF_RANGE) {
+            // etcd's proxy reports a compacted revision with another code.
+            if (failed.code() == Status.Code.OUT_OF_RANGE || failed.reason().endsWith("has been compacted")) {
                 return false;
             }
             throw failed;
