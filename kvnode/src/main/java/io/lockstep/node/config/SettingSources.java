@@ -100,8 +100,13 @@ public final class SettingSources implements IDefaultValueProvider {
     public static String reportedEtcdVersion(List<String> arguments, Map<String, String> environment) {
         Setting<String> setting = Settings.REPORTED_ETCD_VERSION;
         try {
-            RawSetting value =
-                    of(arguments, environment, Settings.names()).given.get(setting.name());
+            SettingSources sources = of(arguments, environment, Settings.names());
+            GoFlags.Value flag =
+                    GoFlags.of(arguments, sources::isSetting).values().get(setting.name());
+            if (flag != null) {
+                return setting.parse(flag.text());
+            }
+            RawSetting value = sources.given.get(setting.name());
             return value == null ? setting.standard() : setting.parse(value.value());
         } catch (ConfigException wrong) {
             return setting.standard();

@@ -325,15 +325,17 @@ class InPlaceOfEtcdTest {
         assertThat(version(AS_ETCD, "-version")).startsWith("etcd Version: " + EtcdApiVersion.DEFAULT.text());
         assertThat(version(Map.of("ETCD_REPORTED_ETCD_VERSION", "3.5.30"), "--version"))
                 .contains("etcd Version: 3.5.30");
+        assertThat(version(AS_ETCD, "--version", "--reported-etcd-version", "3.5.30"))
+                .startsWith("etcd Version: 3.5.30");
         assertThat(version(Map.of("LOCKSTEP_REPORTED_ETCD_VERSION", "3.5"), "--version"))
                 .contains("etcd Version: " + EtcdApiVersion.DEFAULT.text());
     }
 
-    private static String version(Map<String, String> environment, String flag) {
+    private static String version(Map<String, String> environment, String... flags) {
         StringWriter out = new StringWriter();
         NodeProcess command = new NodeProcess(environment);
         CommandLine line = new CommandLine(command).setOut(new PrintWriter(out));
-        assertThat(line.execute(command.prepare(line, List.of(flag)))).isZero();
+        assertThat(line.execute(command.prepare(line, List.of(flags)))).isZero();
         return out.toString();
     }
 
