@@ -18,6 +18,8 @@ import io.lockstep.proto.metadata.ResponseMetadata;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -36,6 +38,7 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +70,11 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     private @Nullable RpcCall current;
 
     private boolean takesChunks = true;
+
+    /** The requests whose answers have not been sent completely. */
+    private int unanswered;
+
+    private boolean isClosing;
 
     HttpRequestHandler(
             HttpEndpoint site,
@@ -114,6 +122,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         HttpReceiver client = new HttpReceiver(ctx);
         call.setReservation(answers.open(client, JSON_WEIGHT));
         current = call;
+        unanswered++;
         int bytes = request.body().size();
         timeouts.share().isServed(true);
         timeouts.share().hold(bytes);
@@ -153,6 +162,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             memory.sending(call, LargeResponseSpooler.SENDING_BYTES, pieces.sizeBytes());
             pieces.start(ctx, client::send, headOfPieces(response), whole -> {
                 memory.close();
+                onAnswered(ctx);
                 if (whole) {
                     requests.next();
                 }
@@ -160,6 +170,9 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             return;
         }
         FullHttpResponse httpResponse = response(response);
+        if (isClosing) {
+            HttpUtil.setKeepAlive(httpResponse, false);
+        }
         if (method.equals(HttpMethod.HEAD)) {
             httpResponse = httpResponse.replace(Unpooled.EMPTY_BUFFER);
         }
@@ -169,10 +182,34 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         client.send(httpResponse).addListener(sent -> {
             memory.close();
             timeouts.share().release(bytes);
+            onAnswered(ctx);
         });
-        if (ctx.channel().isActive()) {
+        if (ctx.channel().isActive() && !isClosing) {
             requests.next();
         }
+    }
+
+    private void onAnswered(ChannelHandlerContext ctx) {
+        if (--unanswered == 0 && isClosing) {
+            ctx.close();
+        }
+    }
+
+    /** Closes the connection after the answer that its client waits for, if there is one, but within this time. */
+    void closeOnceAnswered(ChannelHandlerContext ctx, long withinMillis) {
+        isClosing = true;
+        if (unanswered == 0) {
+            ctx.close();
+            return;
+        }
+        // gRPC's server has accepted the connection, and closes it at once when it shuts down.
+        ctx.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void close(ChannelHandlerContext last, ChannelPromise promise) {
+                last.channel().closeFuture().addListener(closed -> promise.trySuccess());
+            }
+        });
+        ctx.executor().schedule(() -> ctx.close(), withinMillis, TimeUnit.MILLISECONDS);
     }
 
     /**

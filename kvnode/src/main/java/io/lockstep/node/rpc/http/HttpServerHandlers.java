@@ -13,6 +13,7 @@ import io.lockstep.node.rpc.http.page.HttpRouter;
 import io.lockstep.node.rpc.http.page.StreamingJsonGateway;
 import io.lockstep.node.rpc.intake.AdmissionComponents;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -20,6 +21,7 @@ import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.prometheus.metrics.core.metrics.Counter;
 import java.util.Map;
@@ -45,7 +47,7 @@ public final class HttpServerHandlers implements AutoCloseable {
     private final Counter ended;
     private final AdmissionControl admission;
 
-    /** The open connections. gRPC no longer tracks them, so this class must close them. */
+    /** The open HTTP/1 connections and plain HTTP/2 streams. */
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     public HttpServerHandlers(
@@ -140,6 +142,18 @@ public final class HttpServerHandlers implements AutoCloseable {
     /** Enforces the memory limit. Must be called several times a second. */
     public void onTick() {
         memory.onTick();
+    }
+
+    /** Closes the idle connections and the streams, and each other one after its answer. Call it before gRPC shuts down. */
+    public Future<Void> beginClosing(long withinMillis) {
+        Future<Void> closed = connections.newCloseFuture();
+        for (Channel channel : connections) {
+            ChannelHandlerContext ctx = channel.pipeline().context(HttpRequestHandler.class);
+            if (ctx != null && ctx.handler() instanceof HttpRequestHandler handler) {
+                ctx.executor().execute(() -> handler.closeOnceAnswered(ctx, withinMillis));
+            }
+        }
+        return closed;
     }
 
     /** Closes every connection. */

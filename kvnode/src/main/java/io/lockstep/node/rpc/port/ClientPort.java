@@ -286,17 +286,19 @@ public final class ClientPort implements AutoCloseable {
         health.close();
         openStreams.beginClosing();
         inProcess.shutdown();
+        var httpClosed = http.beginClosing(CLOSE_TIMEOUT_MILLIS);
         servers.forEach(Server::shutdown);
-        http.close();
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MILLIS);
         try {
             inProcess.awaitTermination(deadlineNanos);
+            httpClosed.await(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
             for (Server server : servers) {
                 server.awaitTermination(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        http.close();
         openStreams.close();
         inProcess.abandon();
         servers.forEach(Server::shutdownNow);

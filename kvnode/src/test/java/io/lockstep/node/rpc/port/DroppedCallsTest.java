@@ -15,6 +15,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Settings;
 import java.io.IOException;
+import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -100,11 +101,7 @@ class DroppedCallsTest {
                 RawHttp2 client = clientThatReadsLittle(port)) {
             port.node.silent = true;
             sendThroughGrpc(client, KVGrpc.getPutMethod(), RawHttp2.framed(PUT));
-            await().until(() -> {
-                synchronized (port.node) {
-                    return !port.node.unanswered.isEmpty();
-                }
-            });
+            awaitUnansweredCall(port);
 
             port.port.abandon();
 
@@ -151,6 +148,36 @@ class DroppedCallsTest {
             assertThat(client.soFar(1).fields).containsEntry("grpc-status", "0");
             closed.get();
         }
+    }
+
+    @Test
+    @Tag("timing")
+    void jsonCall_whenThePortCloses_getsItsAnswer_whileAnIdleConnectionEnds() throws Exception {
+        try (TestPort port = new TestPort();
+                Socket busy = port.connect();
+                Socket idle = port.connect()) {
+            TestPort.write(idle, "GET /version HTTP/1.1\r\nHost: a\r\n\r\n");
+            assertThat(idle.getInputStream().read()).isEqualTo('H');
+            port.node.silent = true;
+            TestPort.write(
+                    busy, "POST /v3/kv/range HTTP/1.1\r\nHost: a\r\nContent-Length: 14\r\n\r\n{\"key\":\"aw==\"}");
+            awaitUnansweredCall(port);
+
+            CompletableFuture<Void> closed = CompletableFuture.runAsync(port.port::close);
+            TestPort.readAll(idle);
+            port.node.unanswered.get(0).complete(null);
+
+            assertThat(TestPort.readAll(busy)).startsWith("HTTP/1.1 200").contains("connection: close");
+            closed.get();
+        }
+    }
+
+    private static void awaitUnansweredCall(TestPort port) {
+        await().until(() -> {
+            synchronized (port.node) {
+                return !port.node.unanswered.isEmpty();
+            }
+        });
     }
 
     private static TestPort portWithLongSnapshots() throws IOException {
