@@ -215,6 +215,7 @@ final class ScriptsTest {
 
         assertThat(kv().run("move-leader", member[2]).out()).endsWith(" to " + member[0] + "\n");
         assertThat(kv().run("move-leader", "nobody").err()).contains("\"nobody\" is neither the name nor");
+        assertThat(kv().run("move-leader", "abc").err()).contains("only a voter can lead");
     }
 
     @Test

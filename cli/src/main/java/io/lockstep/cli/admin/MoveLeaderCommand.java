@@ -76,10 +76,20 @@ final class MoveLeaderCommand extends ClientCommand {
     private static MoveLeaderResponse move(KvClient client, Endpoint leader, long target) {
         try {
             return InterruptibleWait.await(client.maintenance().moveLeader(leader, target));
-        } catch (UnknownOutcome unknown) {
-            throw new CommandFailed(
-                    unknown.reason()
-                            + "; the member may be cut off or behind: \"kv endpoint status --cluster -w table\" shows who leads now");
+        } catch (ClientException failed) {
+            throw switch (failed.reason()) {
+                case "etcdserver: bad leader transferee" ->
+                    ErrorExplainer.withAdvice(failed, "only a voter can lead: \"kv member list\" shows the members");
+                case "etcdserver: unhealthy cluster" ->
+                    new CommandFailed(
+                            failed.reason()
+                                    + "; the leader stays, because that member does not answer it: start the member, or name another");
+                default ->
+                    failed instanceof UnknownOutcome
+                            ? new CommandFailed(failed.reason() + "; the member may be cut off or behind:"
+                                    + " \"kv endpoint status --cluster -w table\" shows who leads now")
+                            : failed;
+            };
         }
     }
 

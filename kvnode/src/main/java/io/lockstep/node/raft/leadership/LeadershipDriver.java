@@ -95,12 +95,18 @@ public final class LeadershipDriver {
         return Comparator.comparing(observer::fitness, Fitness.ORDER);
     }
 
-    /** Starts the transfer that an operator wants. Completes when JRaft accepts it, not when the other member leads. */
+    /**
+     * Starts the transfer that an operator wants. Completes when JRaft accepts it, not when the other member leads. The target must
+     * respond first: a paused one would block writes now, and depose the leader when it wakes up and reads JRaft's request.
+     */
     public CompletableFuture<Void> transferForOperator(long memberId) {
-        return request(Reason.OPERATOR, memberId);
+        return observer.isSilentVoter(memberId)
+                .thenCompose(isSilent -> isSilent
+                        ? CompletableFuture.failedFuture(new KvException.Failed(KvError.UNHEALTHY))
+                        : request(Reason.OPERATOR, memberId));
     }
 
-    /** The same for a leader that is being removed. */
+    /** Starts the transfer from a leader that is being removed. Completes when JRaft accepts it. */
     public CompletableFuture<Void> transferForRemoval(long memberId) {
         return request(Reason.REMOVAL, memberId);
     }

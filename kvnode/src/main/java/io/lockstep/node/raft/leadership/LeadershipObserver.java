@@ -123,6 +123,18 @@ final class LeadershipObserver {
                 transport.transferNanos()));
     }
 
+    /** Asks the member whether it is there, unless it is unknown or a learner. Any thread may call this. */
+    CompletableFuture<Boolean> isSilentVoter(long id) {
+        Set<PeerAddress> learners = configuration.learners();
+        return context.view()
+                        .members()
+                        .find(id)
+                        .filter(member -> !learners.contains(member.address()))
+                        .isPresent()
+                ? health.responds(id).thenApply(responds -> !responds)
+                : CompletableFuture.completedFuture(false);
+    }
+
     /** Any thread may call this. */
     Fitness fitness(long id) {
         long recentNanos =

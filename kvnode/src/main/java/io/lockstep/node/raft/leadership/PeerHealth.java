@@ -58,6 +58,13 @@ final class PeerHealth {
         answers = new ConcurrentHashMap<>();
     }
 
+    /** Returns whether that member responds now, healthy or not. Any thread may call this. */
+    CompletableFuture<Boolean> responds(long memberId) {
+        return messenger
+                .call(memberId, KIND, ByteString.EMPTY, timeout)
+                .handle((answer, failure) -> failure == null || PeerMessenger.lacksHandler(failure));
+    }
+
     void ask(List<Long> others) {
         Map<Long, Health> latest = answers;
         for (long member : others) {

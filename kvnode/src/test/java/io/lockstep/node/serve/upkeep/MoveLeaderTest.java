@@ -78,6 +78,22 @@ class MoveLeaderTest {
     }
 
     @Test
+    void moveLeader_toAMemberThatHasJustPaused_isRefusedWithoutATransfer() {
+        try (EmbeddedCluster own = EmbeddedCluster.start(3)) {
+            int leader = own.awaitLeader();
+            int target = (leader + 1) % 3;
+            MoveLeaderRequest request = MoveLeaderRequest.newBuilder()
+                    .setTargetID(own.node(target).memberId())
+                    .build();
+            own.pause(target);
+
+            assertThatThrownBy(() ->
+                            MaintenanceGrpc.newBlockingStub(own.channel(leader)).moveLeader(request))
+                    .hasMessageContaining("unhealthy cluster");
+        }
+    }
+
+    @Test
     void moveLeader_toADeadMember_isRefused() {
         try (EmbeddedCluster own = EmbeddedCluster.start(3)) {
             int leader = own.awaitLeader();
