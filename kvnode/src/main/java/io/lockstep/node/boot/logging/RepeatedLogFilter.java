@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -77,6 +78,9 @@ final class RepeatedLogFilter extends Filter<ILoggingEvent> {
             "Node {} fsm is busy",
             "FSMCaller is stopped");
 
+    /** JRaft's exception if a member stops just as it gets the leadership of another. */
+    private static final String STOPPED_DURING_ELECTION = "Client service is uninitialized.";
+
     private static final int MAX_LINES = 1_000;
     private static final long FIRST_PAUSE_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final long LONGEST_PAUSE_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -106,10 +110,15 @@ final class RepeatedLogFilter extends Filter<ILoggingEvent> {
         // Netty formats its messages before it logs them, so compare only the prefix.
         String message = String.valueOf(event.getMessage());
         if (NEVER.stream().anyMatch(message::startsWith)
-                || (ROUTINE.stream().anyMatch(message::startsWith) && !isDebugging())) {
+                || (isRoutine(message, event.getThrowableProxy()) && !isDebugging())) {
             return FilterReply.DENY;
         }
         return isDue(key(event), event.getTimeStamp()) ? FilterReply.NEUTRAL : FilterReply.DENY;
+    }
+
+    private static boolean isRoutine(String message, @Nullable IThrowableProxy cause) {
+        return ROUTINE.stream().anyMatch(message::startsWith)
+                || (cause != null && STOPPED_DURING_ELECTION.equals(cause.getMessage()));
     }
 
     private boolean isDebugging() {

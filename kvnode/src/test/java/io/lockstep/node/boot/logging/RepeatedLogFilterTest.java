@@ -3,6 +3,7 @@ package io.lockstep.node.boot.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.spi.FilterReply;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,20 @@ class RepeatedLogFilterTest {
                         "Failed to find a usable hardware address from the network interfaces; using random"
                                 + " bytes: 26:76"))
                 .isFalse();
+    }
+
+    @Test
+    void failedRequest_isHidden_onlyIfTheMemberStopsDuringItsElection() {
+        assertThat(decideOnFailure("Client service is uninitialized.")).isEqualTo(FilterReply.DENY);
+        assertThat(decideOnFailure("something else")).isEqualTo(FilterReply.NEUTRAL);
+    }
+
+    private FilterReply decideOnFailure(String cause) {
+        LoggingEvent event = new LoggingEvent();
+        event.setLoggerName(JRAFT);
+        event.setMessage("handleRequest {} failed");
+        event.setThrowableProxy(new ThrowableProxy(new IllegalStateException(cause)));
+        return filter.decide(event);
     }
 
     private boolean passes(String logger, String message) {
