@@ -37,7 +37,7 @@ public final class LeadershipDriver {
     private static final long CONFIGURATION_MILLIS = 1_000;
     private static final long STOP_POLL_MILLIS = 2;
 
-    private record Request(long target, CompletableFuture<Void> accepted) {}
+    private record Request(long target, boolean isSilent, CompletableFuture<Void> accepted) {}
 
     private final GroupContext context;
     private final PeerTransport transport;
@@ -100,22 +100,19 @@ public final class LeadershipDriver {
      * respond first: a paused one would block writes now, and depose the leader when it wakes up and reads JRaft's request.
      */
     public CompletableFuture<Void> transferForOperator(long memberId) {
-        return observer.isSilentVoter(memberId)
-                .thenCompose(isSilent -> isSilent
-                        ? CompletableFuture.failedFuture(new KvException.Failed(KvError.UNHEALTHY))
-                        : request(Reason.OPERATOR, memberId));
+        return observer.responds(memberId).thenCompose(responds -> request(Reason.OPERATOR, memberId, !responds));
     }
 
     /** Starts the transfer from a leader that is being removed. Completes when JRaft accepts it. */
     public CompletableFuture<Void> transferForRemoval(long memberId) {
-        return request(Reason.REMOVAL, memberId);
+        return request(Reason.REMOVAL, memberId, false);
     }
 
-    private CompletableFuture<Void> request(Reason reason, long target) {
+    private CompletableFuture<Void> request(Reason reason, long target, boolean isSilent) {
         if (context.view().members().find(target).isEmpty()) {
             return CompletableFuture.failedFuture(new KvException.Rejected(KvError.MEMBER_NOT_FOUND));
         }
-        Request request = new Request(target, new CompletableFuture<>());
+        Request request = new Request(target, isSilent, new CompletableFuture<>());
         if (requests.putIfAbsent(reason, request) != null) {
             return CompletableFuture.failedFuture(new KvException.Failed(KvError.LEADER_CHANGED));
         }
@@ -231,7 +228,7 @@ public final class LeadershipDriver {
         }
         isCalling = true;
         lastTarget = transfer.target();
-        CompletableFuture.runAsync(() -> call(node, transfer), timers.failover())
+        CompletableFuture.runAsync(() -> call(node, transfer, request != null && request.isSilent()), timers.failover())
                 .whenComplete((done, failure) -> {
                     isCalling = false;
                     if (request != null && failure == null) {
@@ -242,12 +239,12 @@ public final class LeadershipDriver {
                 });
     }
 
-    private void call(RaftNode node, Transfer transfer) {
+    private void call(RaftNode node, Transfer transfer, boolean isSilent) {
         PeerMember target = context.view().members().find(transfer.target()).orElse(null);
         if (target == null || node.configuration().hasNoVote(target.address())) {
             throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
         }
-        if (!transport.isUsable(target.memberId())) {
+        if (isSilent || !transport.isUsable(target.memberId())) {
             LOG.info("leadership was not handed to {}, which this member does not reach", target.idText());
             throw new KvException.Failed(KvError.UNHEALTHY);
         }

@@ -123,16 +123,9 @@ final class LeadershipObserver {
                 transport.transferNanos()));
     }
 
-    /** Asks the member whether it is there, unless it is unknown or a learner. Any thread may call this. */
-    CompletableFuture<Boolean> isSilentVoter(long id) {
-        Set<PeerAddress> learners = configuration.learners();
-        return context.view()
-                        .members()
-                        .find(id)
-                        .filter(member -> !learners.contains(member.address()))
-                        .isPresent()
-                ? health.responds(id).thenApply(responds -> !responds)
-                : CompletableFuture.completedFuture(false);
+    /** Asks the member whether it is there. Any thread may call this. */
+    CompletableFuture<Boolean> responds(long id) {
+        return health.responds(id);
     }
 
     /** Any thread may call this. */
