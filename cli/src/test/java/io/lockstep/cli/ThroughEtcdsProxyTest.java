@@ -15,13 +15,17 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcd's grpc-proxy drops Lockstep's options, and answers stale reads from a cache that only its own writes update. */
 @Tag("cluster")
 @Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ThroughEtcdsProxyTest {
     @TempDir
     static Path folder;
@@ -85,6 +89,7 @@ class ThroughEtcdsProxyTest {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE) // After a compaction, the proxy caches no more reads.
     void history_afterACompaction_listsWhatIsLeft() {
         kv(proxyEndpoint, "put", "past", "older");
         long revision = overwriteBehindTheProxy("past");
