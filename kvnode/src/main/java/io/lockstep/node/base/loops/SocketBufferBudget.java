@@ -25,15 +25,18 @@ final class SocketBufferBudget {
 
     private static final int BYTES_PER_MICROSECOND_OF_ROUND_TRIP = 8;
     private static final int SHARE_OF_LIMIT = 8;
+    private static final int SENDING_SHARE_OF_LIMIT = 4;
 
     private final long budgetBytes;
     private final int maxUnsentBytes;
+    private final SendBufferLimit sending;
     /** Raised by the loop that accepts, and lowered by those that close. */
     private final AtomicLong reservedBytes = new AtomicLong();
 
     SocketBufferBudget(MemoryPlan plan) {
         this.budgetBytes = plan.limitBytes() / SHARE_OF_LIMIT;
         this.maxUnsentBytes = plan.isReduced() ? 16 << 10 : 128 << 10;
+        this.sending = new SendBufferLimit(plan.limitBytes() / SENDING_SHARE_OF_LIMIT);
     }
 
     void limit(Channel accepted) {
@@ -41,6 +44,7 @@ final class SocketBufferBudget {
             return;
         }
         try {
+            sending.add(socket);
             socket.config().setTcpNotSentLowAt(maxUnsentBytes);
             EpollTcpInfo tcp = socket.tcpInfo();
             int bytes = reserve(tcp.rtt());
