@@ -77,6 +77,7 @@ public final class ClientPort implements AutoCloseable {
     private final InProcessPort inProcess;
     private final OpenStreamTracker openStreams;
     private final ResponseMemory memory;
+    private final IncompleteFrameLimit incompleteFrames;
 
     private ClientPort(
             ClientPortConfig config, EventLoops loops, NodeServices node, UnaryOperator<RpcMethodTable> exchanged) {
@@ -85,6 +86,7 @@ public final class ClientPort implements AutoCloseable {
         status = node.status();
         securityLog = node.securityLog();
         admission = node.admission();
+        incompleteFrames = new IncompleteFrameLimit(MemoryPlan.ofThisProcess().directBytes() / 8 * 3, admission);
         readPool = new ReadPool(config.limits());
         memory = new ResponseMemory(node, config.limits());
         OpenCallLimiter openCalls =
@@ -170,7 +172,8 @@ public final class ClientPort implements AutoCloseable {
                     sniffer(address, grpc, probesOnly),
                     address.alsoPlain(),
                     handshakes,
-                    admission.connectingClients());
+                    admission.connectingClients(),
+                    incompleteFrames);
         });
     }
 
@@ -201,6 +204,7 @@ public final class ClientPort implements AutoCloseable {
             reportProtocolErrors(grpc.connection(), ctx.channel().remoteAddress());
             http.serveHttp2(ctx.channel(), grpc, address.paths());
             GrowingStreamLimit.install(grpc, config.limits().calls().maxPerConnection());
+            incompleteFrames.install(ctx.channel(), grpc);
             GrpcProtocolNegotiation.becomeGrpc(ctx, grpc, services.direct());
         };
         // gRPC clients send calls to every member that completes the handshake. A closed connection makes them move on.

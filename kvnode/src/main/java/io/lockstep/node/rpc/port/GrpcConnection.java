@@ -53,7 +53,6 @@ final class GrpcConnection {
         this.channel = channel;
         this.handler = handler;
         this.unreadRequests = handler.connection().newKey();
-        handler.setCumulator(new CompactCumulator());
     }
 
     /** Lets the calls that gRPC starts find this connection. */

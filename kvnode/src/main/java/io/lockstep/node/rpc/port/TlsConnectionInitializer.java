@@ -31,6 +31,7 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
     private final boolean alsoPlain;
     private final TlsHandshakeQueue handshakes;
     private final ConnectingClients connecting;
+    private final IncompleteFrameLimit incomplete;
     private @Nullable Future<?> silence;
     private @Nullable Runnable queued;
     private String host = "";
@@ -41,12 +42,14 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
             ProtocolSniffer sniffer,
             boolean alsoPlain,
             TlsHandshakeQueue handshakes,
-            ConnectingClients connecting) {
+            ConnectingClients connecting,
+            IncompleteFrameLimit incomplete) {
         this.tls = tls;
         this.sniffer = sniffer;
         this.alsoPlain = alsoPlain;
         this.handshakes = handshakes;
         this.connecting = connecting;
+        this.incomplete = incomplete;
     }
 
     @Override
@@ -99,7 +102,7 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
         try {
             SslHandler ssl = tls.server(host).newHandler(ctx.alloc());
             tls.watch(ssl, host);
-            ssl.setCumulator(new CompactCumulator());
+            incomplete.install(ctx.channel(), ssl);
             ssl.setHandshakeTimeoutMillis(handshakes.timeoutMillis());
             Object client = ctx.channel().remoteAddress();
             ssl.handshakeFuture().addListener(done -> {

@@ -37,6 +37,7 @@ class TlsConnectionInitializerTest {
 
     private final ConnectingClients connecting = new ConnectingClients();
     private final TlsHandshakeQueue queue = new TlsHandshakeQueue(TIMEOUT, new TlsHandshakeFailureLog(line -> {}, 0));
+    private final IncompleteFrameLimit frames = new IncompleteFrameLimit(1 << 20, TestAdmission.control());
 
     @Test
     void clients_thatWaitToBeAccepted_areACrowd(@TempDir Path folder) throws Exception {
@@ -75,7 +76,8 @@ class TlsConnectionInitializerTest {
                     protected void initChannel(Channel client) {
                         ProtocolSniffer sniffer = new ProtocolSniffer(
                                 grpc -> {}, http -> {}, TIMEOUT.toMillis(), TestAdmission.control());
-                        client.pipeline().addLast(new TlsConnectionInitializer(tls, sniffer, false, queue, connecting));
+                        client.pipeline()
+                                .addLast(new TlsConnectionInitializer(tls, sniffer, false, queue, connecting, frames));
                     }
                 })
                 .bind(InetAddress.getLoopbackAddress(), 0)
