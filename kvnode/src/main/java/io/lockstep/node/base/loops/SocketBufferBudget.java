@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.epoll.EpollTcpInfo;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -12,25 +13,32 @@ import java.util.concurrent.atomic.AtomicLong;
  * Bounds the kernel's buffers of clients' connections, which count towards a container's memory limit and can't be reclaimed.
  *
  * <p>A socket may hold only a few bytes that it has not sent yet. That does not limit the bytes in flight, so far clients keep
- * their throughput. Receive buffers are the kernel's own until they add up to half of the budget. Further connections get a
- * fixed size that grows with their round trip, and the smallest size once the budget is used up.
+ * their throughput. Receive buffers are the kernel's own until they add up to half of the budget, and further connections get a
+ * small one. That is enough for a near client. The other half of the budget is for far clients, once they send much.
  */
 final class SocketBufferBudget {
-    /** The result of {@link #reserve} for a buffer that the kernel sizes. It grows only while its reader keeps up. */
+    /** What a buffer that the kernel sizes counts for. It grows beyond this only while its reader keeps up. */
     static final int KERNELS_BYTES = 128 << 10;
 
-    static final int MIN_BYTES = 16 << 10;
-    /** By default, Linux allows no larger fixed size. */
-    static final int MAX_BYTES = 400 << 10;
+    static final int SMALL_BYTES = 16 << 10;
 
-    private static final int BYTES_PER_MICROSECOND_OF_ROUND_TRIP = 8;
+    /** By default, Linux allows no larger fixed size. */
+    private static final int MAX_FIXED_BYTES = 400 << 10;
+
+    private static final long FAR_MICROS = 1_000;
     private static final int SHARE_OF_LIMIT = 8;
     private static final int SENDING_SHARE_OF_LIMIT = 4;
+
+    /** Linux's {@code IPPROTO_TCP} and {@code TCP_WINDOW_CLAMP}. */
+    private static final IntegerUnixChannelOption MAX_WINDOW = new IntegerUnixChannelOption("lockstep-window", 6, 10);
+
+    /** Linux's {@code SOL_SOCKET} and {@code SO_BUF_LOCK}, since 5.15. With 0, the kernel sizes the buffers again. */
+    private static final IntegerUnixChannelOption FIXED_SIZES = new IntegerUnixChannelOption("lockstep-fixed", 1, 72);
 
     private final long budgetBytes;
     private final int maxUnsentBytes;
     private final SendBufferLimit sending;
-    /** Raised by the loop that accepts, and lowered by those that close. */
+    /** The limit of connections bounds the small buffers, so they do not count. Any event loop may change this. */
     private final AtomicLong reservedBytes = new AtomicLong();
 
     SocketBufferBudget(MemoryPlan plan) {
@@ -43,42 +51,71 @@ final class SocketBufferBudget {
         if (!(accepted instanceof EpollSocketChannel socket)) {
             return;
         }
+        sending.add(socket);
         try {
-            sending.add(socket);
             socket.config().setTcpNotSentLowAt(maxUnsentBytes);
-            EpollTcpInfo tcp = socket.tcpInfo();
-            int bytes = reserve(tcp.rtt());
-            socket.closeFuture().addListener(closed -> release(bytes));
-            fixedSize(bytes, tcp.advmss())
-                    .ifPresent(size -> socket.config().setReceiveBufferSize(size / 2)); // Linux doubles it
+            if (!reserveForNew(socket)) {
+                shrink(socket);
+            }
         } catch (ChannelException unsupported) {
             // Some sandboxes lack these options. The connection works without them.
         }
     }
 
+    private void shrink(EpollSocketChannel socket) {
+        EpollTcpInfo tcp = socket.tcpInfo();
+        smallSize(tcp.advmss()).ifPresent(bytes -> {
+            setFixedSize(socket, bytes);
+            if (tcp.rtt() >= FAR_MICROS) {
+                socket.pipeline().addFirst(new BulkSenderDetector(tcp.rtt(), System::nanoTime, () -> grow(socket)));
+            }
+        });
+    }
+
+    /** Returns false if the budget is used up. */
+    private boolean grow(EpollSocketChannel socket) {
+        if (!reserveForFar(socket)) {
+            return false;
+        }
+        try {
+            setFixedSize(socket, MAX_FIXED_BYTES);
+            socket.config().setOption(MAX_WINDOW, MAX_FIXED_BYTES / 2);
+            socket.config().setOption(FIXED_SIZES, 0);
+        } catch (ChannelException unsupported) {
+            // An older kernel keeps the largest fixed size.
+        }
+        return true;
+    }
+
+    private static void setFixedSize(EpollSocketChannel socket, int bytes) {
+        socket.config().setReceiveBufferSize(bytes / 2); // Linux doubles it
+    }
+
     /**
-     * Returns the size to set for a reservation, unless the kernel sizes the buffer. A buffer of fewer than four packets stalls
-     * the sender, so jumbo frames get more than is reserved, and the loopback's packets are too large for a fixed size.
+     * Returns the size of a small buffer. One of fewer than four packets stalls the sender, so jumbo frames get more, and the
+     * loopback's packets are too large for a fixed size.
      */
-    static OptionalInt fixedSize(int reservedBytes, long packetBytes) {
-        long leastBytes = 4 * packetBytes;
-        return reservedBytes == KERNELS_BYTES || leastBytes > Math.max(reservedBytes, KERNELS_BYTES)
-                ? OptionalInt.empty()
-                : OptionalInt.of((int) Math.max(reservedBytes, leastBytes));
+    static OptionalInt smallSize(long packetBytes) {
+        long bytes = Math.max(SMALL_BYTES, 4 * packetBytes);
+        return bytes > KERNELS_BYTES ? OptionalInt.empty() : OptionalInt.of((int) bytes);
     }
 
-    /** Returns the size of a new connection's receive buffer, which counts until {@link #release}. */
-    int reserve(long roundTripMicros) {
-        long reserved = reservedBytes.get();
-        int wanted =
-                (int) Math.max(MIN_BYTES, Math.min(MAX_BYTES, roundTripMicros * BYTES_PER_MICROSECOND_OF_ROUND_TRIP));
-        int bytes = reserved < budgetBytes / 2 ? KERNELS_BYTES : reserved + wanted <= budgetBytes ? wanted : MIN_BYTES;
-        // The limit of connections bounds the smallest buffers. They must not use up what far clients need.
-        reservedBytes.addAndGet(bytes - MIN_BYTES);
-        return bytes;
+    /** Returns whether a new connection may keep the kernel's buffer. If so, that counts until the connection closes. */
+    boolean reserveForNew(Channel connection) {
+        return reserve(connection, budgetBytes / 2);
     }
 
-    void release(int bytes) {
-        reservedBytes.addAndGet(MIN_BYTES - bytes);
+    /** Like {@link #reserveForNew}, for a far client that sends much. */
+    boolean reserveForFar(Channel connection) {
+        return reserve(connection, budgetBytes);
+    }
+
+    private boolean reserve(Channel connection, long upToBytes) {
+        if (reservedBytes.get() + KERNELS_BYTES > upToBytes) {
+            return false;
+        }
+        reservedBytes.addAndGet(KERNELS_BYTES);
+        connection.closeFuture().addListener(closed -> reservedBytes.addAndGet(-KERNELS_BYTES));
+        return true;
     }
 }

@@ -3,52 +3,40 @@ package io.lockstep.node.base.loops;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.base.admission.MemoryPlan;
-import java.util.stream.IntStream;
+import io.netty.channel.Channel;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SocketBufferBudgetTest {
-    private static final long NEAR_MICROS = 200;
-    private static final long FAR_MICROS = 150_000;
-
     private final SocketBufferBudget budget = new SocketBufferBudget(MemoryPlan.SMALLEST);
 
-    private long reserve(int connections, long roundTripMicros) {
-        return IntStream.range(0, connections)
-                .mapToLong(each -> budget.reserve(roundTripMicros))
-                .sum();
+    private static List<Channel> grantedOfAThousand(Predicate<Channel> reserve) {
+        return Stream.<Channel>generate(EmbeddedChannel::new)
+                .limit(1_000)
+                .filter(reserve)
+                .toList();
     }
 
     @Test
-    void aFewHundredConnections_keepTheKernelsBuffers() {
-        assertThat(reserve(250, NEAR_MICROS)).isEqualTo(250L * SocketBufferBudget.KERNELS_BYTES);
+    void crowd_leavesHalfOfTheBudgetToFarClients() {
+        assertThat(grantedOfAThousand(budget::reserveForNew)).hasSize(256);
+        assertThat(grantedOfAThousand(budget::reserveForFar)).hasSize(256);
     }
 
     @Test
-    void smallestBuffer_holdsFourPackets_exceptOnTheLoopback() {
-        int smallest = SocketBufferBudget.MIN_BYTES;
+    void closedConnection_releasesItsBuffer() {
+        grantedOfAThousand(budget::reserveForFar).get(0).close();
 
-        assertThat(SocketBufferBudget.fixedSize(smallest, 1_448)).hasValue(smallest);
-        assertThat(SocketBufferBudget.fixedSize(smallest, 8_949)).hasValue(35_796);
-        assertThat(SocketBufferBudget.fixedSize(smallest, 65_483)).isEmpty();
-        assertThat(SocketBufferBudget.fixedSize(SocketBufferBudget.KERNELS_BYTES, 1_448))
-                .isEmpty();
+        assertThat(grantedOfAThousand(budget::reserveForFar)).hasSize(1);
     }
 
     @Test
-    void farClient_inACrowdOfNearOnes_getsALargeBuffer() {
-        reserve(3_700, NEAR_MICROS);
-
-        assertThat(budget.reserve(NEAR_MICROS)).isEqualTo(SocketBufferBudget.MIN_BYTES);
-        assertThat(budget.reserve(FAR_MICROS)).isEqualTo(SocketBufferBudget.MAX_BYTES);
-    }
-
-    @Test
-    void crowdOfFarClients_staysWithinAQuarterOfTheLimit_andReleasesWhatItHeld() {
-        assertThat(reserve(3_700, FAR_MICROS)).isLessThan(MemoryPlan.SMALLEST.limitBytes() / 4);
-        assertThat(budget.reserve(FAR_MICROS)).isEqualTo(SocketBufferBudget.MIN_BYTES);
-
-        budget.release(SocketBufferBudget.MAX_BYTES);
-
-        assertThat(budget.reserve(FAR_MICROS)).isEqualTo(SocketBufferBudget.MAX_BYTES);
+    void smallBuffer_holdsFourPackets_exceptOnTheLoopback() {
+        assertThat(SocketBufferBudget.smallSize(1_448)).hasValue(SocketBufferBudget.SMALL_BYTES);
+        assertThat(SocketBufferBudget.smallSize(8_949)).hasValue(35_796);
+        assertThat(SocketBufferBudget.smallSize(65_483)).isEmpty();
     }
 }
