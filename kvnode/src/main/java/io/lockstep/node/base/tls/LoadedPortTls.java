@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -30,6 +31,9 @@ final class LoadedPortTls {
     private final KeyMaterial shown;
     private final Set<BigInteger> revoked;
     private final Map<Kind, SslContext> contexts = new HashMap<>();
+
+    /** When the first of the certificates that the contexts have accepted expires. Handshakes lower it on any thread. */
+    private final AtomicLong firstExpiryMillis = new AtomicLong(Long.MAX_VALUE);
 
     /**
      * @param onlyServers whether the certificate of a connecting peer must also be valid for a server
@@ -63,6 +67,11 @@ final class LoadedPortTls {
     }
 
     SslContext context(SslProvider provider, boolean isClient) throws IOException {
+        // Neither provider checks a resumed session's certificate. New contexts demand a full handshake of everybody.
+        if (System.currentTimeMillis() > firstExpiryMillis.get()) {
+            firstExpiryMillis.set(Long.MAX_VALUE);
+            release();
+        }
         Kind kind = new Kind(provider, isClient);
         SslContext context = contexts.get(kind);
         if (context == null) {
@@ -104,16 +113,26 @@ final class LoadedPortTls {
     }
 
     private PortTrustManager trust(boolean onlyServers) throws IOException {
-        return new PortTrustManager(own.authorities().orElseThrow(), new Check(setup, revoked, onlyServers));
+        return new PortTrustManager(
+                own.authorities().orElseThrow(), new Check(setup, revoked, onlyServers, firstExpiryMillis));
     }
 
     /** Native code holds the check, so it must not refer to the contexts: the collector could then never free them. */
-    private record Check(Setup setup, Set<BigInteger> revoked, boolean onlyServers) implements PortTrustManager.Check {
+    private record Check(Setup setup, Set<BigInteger> revoked, boolean onlyServers, AtomicLong firstExpiryMillis)
+            implements PortTrustManager.Check {
         @Override
         public void accept(X509Certificate[] chain) throws CertificateException {
             setup.tls().rules().check(chain, revoked);
             if (onlyServers) {
                 PortTrustManager.requireServer(chain);
+            }
+            // An issuer that has expired already was sent along, but is not a part of the trusted path.
+            long nowMillis = System.currentTimeMillis();
+            for (X509Certificate certificate : chain) {
+                long expiryMillis = certificate.getNotAfter().getTime();
+                if (certificate.equals(chain[0]) || expiryMillis >= nowMillis) {
+                    firstExpiryMillis.accumulateAndGet(expiryMillis, Math::min);
+                }
             }
             setup.onTrusted().accept(chain[0]);
         }

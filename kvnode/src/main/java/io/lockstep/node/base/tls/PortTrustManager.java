@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
@@ -15,6 +16,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class PortTrustManager extends X509ExtendedTrustManager {
     private static final String SERVER = "1.3.6.1.5.5.7.3.1";
     private static final String ANY = "2.5.29.37.0";
+
+    /** Java's clients accept no handshake message above 32 KiB. Without names of issuers, a client sends what it has. */
+    private static final int MAX_ISSUER_BYTES = 30 << 10;
 
     /** A port's additional check, which throws if the other side's certificate is not accepted. */
     interface Check {
@@ -111,6 +115,10 @@ final class PortTrustManager extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authorities.getAcceptedIssuers();
+        X509Certificate[] issuers = authorities.getAcceptedIssuers();
+        int bytes = Arrays.stream(issuers)
+                .mapToInt(issuer -> 2 + issuer.getSubjectX500Principal().getEncoded().length)
+                .sum();
+        return bytes <= MAX_ISSUER_BYTES ? issuers : new X509Certificate[0];
     }
 }

@@ -326,6 +326,37 @@ class TlsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void session_afterItsCertificateHasExpired_isNotResumed(String version) throws Exception {
+        TestCa brief = new TestCa("brief", new TestCa.Validity(Duration.ofHours(1), Duration.ofSeconds(5)));
+        Files.writeString(trusted, TestCa.pem(ca.certificate()) + TestCa.pem(brief.certificate()));
+        try (TestPort port = start(Optional.of(trusted))) {
+            // The first handshake of a JVM may take seconds.
+            assertThat(ann.get(port.address(), version, "/version")).startsWith(OK);
+            TestClient bob = new TestClient(ca, brief.issue("bob"));
+            assertThat(bob.get(port.address(), version, "/version")).startsWith(OK);
+
+            await().atMost(TIMEOUT)
+                    .until(() -> !bob.get(port.address(), version, "/version").contains(OK));
+
+            assertThat(ann.get(port.address(), version, "/version")).startsWith(OK);
+        }
+    }
+
+    @Test
+    void caFile_withMoreNamesThanFitIntoAHandshake_admitsItsClients() throws Exception {
+        StringBuilder bundle = new StringBuilder(TestCa.pem(ca.certificate()));
+        for (int i = 0; i < 20; i++) {
+            bundle.append(TestCa.pem(new TestCa(i + "x".repeat(4_000)).certificate()));
+        }
+        Files.writeString(trusted, bundle);
+        try (TestPort port = start(Optional.of(trusted))) {
+            assertThat(ann.get(port.address(), "TLSv1.2", "/version")).startsWith(OK);
+            assertThat(nobody.get(port.address(), "TLSv1.2", "/version")).doesNotContain(OK);
+        }
+    }
+
     /** The answer is read, since the ticket of TLS 1.3 follows the handshake. */
     private static long sessionStartMillis(TestClient client, TestPort port, String version) throws Exception {
         try (SSLSocket socket = client.connect(port.address(), version)) {
