@@ -3,6 +3,7 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
@@ -29,6 +30,7 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,6 +94,26 @@ class KeyFormsTest {
                                     .run(line.split(" "))
                                     .err())
                             .contains("a client certificate", "check --cert and --key"));
+        }
+    }
+
+    @Test
+    void serverCertificate_thatHasExpired_isNamedInTheAdvice() throws Exception {
+        TestCa ca = new TestCa("ca", new TestCa.Validity(Duration.ofDays(2), Duration.ofDays(-1)));
+        ca.writeTo(directory.resolve("ca"));
+        ca.issue("server").writeTo(directory.resolve("crt"), directory.resolve("key"));
+
+        try (KvNode node = KvNode.start(NodeConfig.embedded(directory.resolve("data"))
+                .clientUrls("https://127.0.0.1:0")
+                .clientTls(new TlsFiles(directory.resolve("crt"), directory.resolve("key"), Optional.empty()))
+                .build())) {
+            String line = "get a --command-timeout 10s --cacert ca --endpoints 127.0.0.1:"
+                    + node.clientAddresses().get(0).getPort();
+            await().atMost(Duration.ofMinutes(2))
+                    .untilAsserted(() -> assertThat(new KvRun(Map.of(), directory)
+                                    .run(line.split(" "))
+                                    .err())
+                            .contains("the server's certificate has expired"));
         }
     }
 

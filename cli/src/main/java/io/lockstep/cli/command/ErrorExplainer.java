@@ -142,6 +142,9 @@ public final class ErrorExplainer {
             return "the server wants a client certificate from an authority that it trusts: check --cert and --key, and"
                     + " the server's log";
         }
+        if (text.contains("NotAfter: ") || text.contains("NotBefore: ")) {
+            return "the server's certificate has expired, or is not valid yet: renew it, or correct this machine's clock";
+        }
         if (text.contains("alert: handshake_failure")) { // TLS 1.2 does not say why the handshake failed
             return "the server may want a client certificate from an authority that it trusts: check --cert and --key,"
                     + " and the server's log";
