@@ -120,6 +120,13 @@ final class LoadCommand extends MeasurementCommand {
                 .filter(result -> result.failed() > 0)
                 .forEach(result -> printNote(result.mix() + ": " + result.failed() + " calls failed, the first with "
                         + result.firstError()));
+        results.stream()
+                .filter(result -> result.operations() == 0 && result.failed() == 0)
+                .forEach(result -> printNote(result.mix() + ": no call ended in time; raise --seconds"));
+        if (results.stream()
+                .anyMatch(result -> result.operations() == 0 && result.errors().containsKey("UNAVAILABLE"))) {
+            printNote("check --endpoints, and --cacert, --cert and --key if the servers use TLS");
+        }
         if (json != null) {
             writeJson(json, new LoadReport(MachineInfo.now(), target.endpoints(), options.keySpec(), results));
         }

@@ -75,7 +75,7 @@ class LoadCommandTest {
                     .pollInSameThread()
                     .until(() -> execute((load + own).split(" ", -1)) == 0);
             assertThat(execute(load.split(" ", -1))).isOne();
-            assertThat(err.toString()).contains("connect: ");
+            assertThat(err.toString()).contains("connect: ").doesNotContain("Channel Pipeline");
         }
     }
 
@@ -114,7 +114,8 @@ class LoadCommandTest {
                 "load --clients 1 --seconds 1 --warmup 0 --rate 50 --endpoints 127.0.0.1:" + TestPortAllocator.take();
 
         assertThat(execute(args.split(" ", -1))).isEqualTo(1);
-        assertThat(err.toString()).contains("calls failed, the first with UNAVAILABLE", "Connection refused");
+        assertThat(err.toString())
+                .contains("calls failed, the first with UNAVAILABLE", "Connection refused", "check --endpoints");
     }
 
     private int execute(String... args) {

@@ -49,7 +49,7 @@ public final class BoundedCallBatch {
         }
         Status failure = firstFailure.get();
         if (failure != null) {
-            throw new LoadFailedException(what + " failed: " + failure.getCode() + " " + failure.getDescription());
+            throw new LoadFailedException(what + " failed: " + MeasurementWindow.describe(failure));
         }
     }
 }

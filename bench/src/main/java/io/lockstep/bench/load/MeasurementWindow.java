@@ -43,7 +43,12 @@ final class MeasurementWindow {
     @Nullable
     String firstError() {
         Status status = firstError.get();
-        return status == null ? null : ExceptionMessages.of(status.asException());
+        return status == null ? null : describe(status);
+    }
+
+    /** Leaves out the list of netty's handlers, which gRPC puts on a second line. */
+    static String describe(Status failure) {
+        return ExceptionMessages.of(failure.asException()).replaceAll("\\sChannel Pipeline: \\[[^]]*]", "");
     }
 
     Map<String, Long> errors() {
