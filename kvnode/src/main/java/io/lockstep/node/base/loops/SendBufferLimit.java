@@ -128,13 +128,18 @@ final class SendBufferLimit extends ChannelOutboundHandlerAdapter {
                     socket.remoteAddress(),
                     maxBytes >> 20);
         }
-        ChannelHandlerContext own = socket.pipeline().context(this);
-        try {
-            socket.config().setSoLinger(0);
-        } catch (ChannelException closed) {
-            return;
+        if (socket.eventLoop().inEventLoop()) {
+            resetOnOwnLoop(socket);
+        } else {
+            socket.eventLoop().execute(() -> resetOnOwnLoop(socket));
         }
-        if (own != null) {
+    }
+
+    /** Only its own loop knows that the socket is open, and that its descriptor does not belong to another one by now. */
+    private void resetOnOwnLoop(EpollSocketChannel socket) {
+        ChannelHandlerContext own = socket.pipeline().context(this);
+        if (own != null && socket.isOpen()) {
+            socket.config().setSoLinger(0);
             own.close();
         }
     }
