@@ -144,6 +144,8 @@ plan_memory() { # the user's options
   planned="$planned -XX:CICompilerCount=2 -XX:ParallelGCThreads=2"
   # One of netty's arenas can't use what is free in another.
   planned="$planned -Dio.netty.allocator.numDirectArenas=1 -Dio.netty.allocator.numHeapArenas=1"
+  # By default, each thread keeps up to 256 free buffers of each size, which add up to more than 30 MiB.
+  planned="$planned -Dio.netty.allocator.smallCacheSize=32"
   [ -d /proc/self ] && planned="$planned -XX:-UseTransparentHugePages"
   # With a fixed threshold, glibc returns large blocks, such as those of memtables, as soon as they are freed.
   export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"

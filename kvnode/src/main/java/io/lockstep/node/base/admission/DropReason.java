@@ -5,7 +5,7 @@ public enum DropReason {
     NO_PROTOCOL("it began neither HTTP nor gRPC"),
     PROTOCOL_ERROR("it broke the protocol, or reset too many calls"),
     SLOW_REQUEST("its request did not arrive in time"),
-    INCOMPLETE_FRAME("too many connections were in the middle of a request"),
+    INCOMPLETE_FRAME("it was in the middle of a request, and others need the memory"),
     UNREAD_RESPONSE("it did not read its answer"),
     UNREAD_STREAM("it did not read its stream"),
     UNREAD_EVENTS("it did not read its events, and others need the memory"),

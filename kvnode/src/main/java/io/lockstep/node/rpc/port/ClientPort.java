@@ -86,7 +86,8 @@ public final class ClientPort implements AutoCloseable {
         status = node.status();
         securityLog = node.securityLog();
         admission = node.admission();
-        incompleteFrames = new IncompleteFrameLimit(MemoryPlan.ofThisProcess().directBytes() / 8 * 3, admission);
+        incompleteFrames =
+                new IncompleteFrameLimit(MemoryPlan.ofThisProcess().directBytes(), System::nanoTime, admission);
         readPool = new ReadPool(config.limits());
         memory = new ResponseMemory(node, config.limits());
         OpenCallLimiter openCalls =
@@ -190,6 +191,7 @@ public final class ClientPort implements AutoCloseable {
         openStreams.onTick(nowNanos);
         services.onTick(nowNanos);
         memory.onTick(nowNanos);
+        incompleteFrames.onTick();
         http.onTick();
         health.onTick();
         securityLog.onTick(nowNanos);

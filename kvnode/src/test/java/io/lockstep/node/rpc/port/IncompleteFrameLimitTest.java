@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.base.admission.TestAdmission;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.FixedLengthFrameDecoder;
 import java.util.ArrayList;
@@ -14,56 +14,93 @@ import org.junit.jupiter.api.Test;
 
 class IncompleteFrameLimitTest {
     private static final int FRAME_BYTES = 16 << 10;
+    private static final int MOST_BYTES = FRAME_BYTES - 100;
 
-    private final IncompleteFrameLimit limit = new IncompleteFrameLimit(2 * FRAME_BYTES, TestAdmission.control());
+    /** Three frames always fit, and four while they keep arriving. */
+    private static final int DIRECT_BYTES = 8 * FRAME_BYTES;
+
+    private long nowNanos;
+    private final IncompleteFrameLimit limit =
+            new IncompleteFrameLimit(DIRECT_BYTES, () -> nowNanos, TestAdmission.control());
+    private final UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(true);
     private final List<EmbeddedChannel> connections = new ArrayList<>();
-    private final List<ByteBuf> reads = new ArrayList<>();
 
     @AfterEach
     void closedConnections_holdNoBuffer() {
         connections.forEach(EmbeddedChannel::finishAndReleaseAll);
 
-        assertThat(reads).allMatch(read -> read.refCnt() == 0);
+        assertThat(memory.metric().usedDirectMemory()).isZero();
     }
 
-    private EmbeddedChannel connectAndSend(int bytes, int bufferBytes) {
-        FixedLengthFrameDecoder decoder = new FixedLengthFrameDecoder(FRAME_BYTES);
-        EmbeddedChannel connection = new EmbeddedChannel(decoder);
-        connections.add(connection);
-        limit.install(connection, decoder);
-        send(connection, bytes, bufferBytes);
-        return connection;
+    private void connectAndSend(int clients, int bytes) {
+        for (int i = 0; i < clients; i++) {
+            FixedLengthFrameDecoder decoder = new FixedLengthFrameDecoder(FRAME_BYTES);
+            EmbeddedChannel connection = new EmbeddedChannel(decoder);
+            connection.config().setAllocator(memory);
+            connections.add(connection);
+            limit.install(connection, decoder);
+            connection.writeInbound(memory.directBuffer(FRAME_BYTES).writeZero(bytes));
+        }
     }
 
-    private void send(EmbeddedChannel connection, int bytes, int bufferBytes) {
-        ByteBuf read = Unpooled.buffer(bufferBytes).writeZero(bytes);
-        reads.add(read);
-        connection.writeInbound(read);
+    private void send(int client, int bytes) {
+        connections.get(client).writeInbound(memory.directBuffer(bytes).writeZero(bytes));
+    }
+
+    private void tickAfterSilence() {
+        nowNanos += IncompleteFrameLimit.SILENCE_NANOS + 1;
+        limit.onTick();
+    }
+
+    private List<Integer> closed() {
+        return connections.stream()
+                .filter(each -> !each.isOpen())
+                .map(connections::indexOf)
+                .toList();
     }
 
     @Test
-    void beyondTheLimit_theConnectionThatWaitsLongestIsClosed() {
-        EmbeddedChannel sending = connectAndSend(100, FRAME_BYTES);
-        EmbeddedChannel silent = connectAndSend(100, FRAME_BYTES);
-        send(sending, 100, 100);
-        assertThat(connections).allMatch(EmbeddedChannel::isOpen);
+    void whenMemoryRunsShort_onlyConnectionsThatWouldHoldMoreAreClosed() {
+        connectAndSend(5, MOST_BYTES);
+        connectAndSend(1, FRAME_BYTES);
+        connectAndSend(1, 10);
 
-        connectAndSend(100, FRAME_BYTES);
-
-        assertThat(connections).filteredOn(each -> !each.isOpen()).containsExactly(silent);
+        assertThat(closed()).containsExactly(4);
     }
 
     @Test
-    void completedFrames_smallBuffers_andClosedConnections_doNotCount() {
-        connectAndSend(100, FRAME_BYTES);
-        send(connectAndSend(100, FRAME_BYTES), FRAME_BYTES - 100, FRAME_BYTES);
-        EmbeddedChannel left = connectAndSend(100, FRAME_BYTES);
-        left.close();
-        connectAndSend(FRAME_BYTES, FRAME_BYTES);
-        connectAndSend(100, IncompleteFrameLimit.SMALL_BYTES);
+    void silentConnections_keepOnlyTheirShare() {
+        connectAndSend(4, MOST_BYTES);
+        limit.onTick();
+        assertThat(closed()).isEmpty();
 
-        connectAndSend(100, FRAME_BYTES);
+        tickAfterSilence();
 
-        assertThat(connections).filteredOn(each -> !each.isOpen()).containsExactly(left);
+        assertThat(closed()).containsExactly(0);
+    }
+
+    @Test
+    void completedFrames_andClosedConnections_doNotCount() {
+        connectAndSend(3, MOST_BYTES);
+        connections.get(2).close();
+        connectAndSend(2, MOST_BYTES);
+        send(4, FRAME_BYTES - MOST_BYTES);
+
+        tickAfterSilence();
+
+        assertThat(closed()).containsExactly(2);
+    }
+
+    @Test
+    void fewBytesInALargeBuffer_keepOnlyTheirOwnSize() {
+        connectAndSend(100, 10);
+        tickAfterSilence();
+
+        assertThat(closed()).isEmpty();
+        assertThat(memory.metric().usedDirectMemory()).isEqualTo(100 * 10);
+        send(0, FRAME_BYTES - 10);
+        ByteBuf frame = connections.get(0).readInbound();
+        assertThat(frame.readableBytes()).isEqualTo(FRAME_BYTES);
+        frame.release();
     }
 }

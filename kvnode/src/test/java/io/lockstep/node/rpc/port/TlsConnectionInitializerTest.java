@@ -37,7 +37,8 @@ class TlsConnectionInitializerTest {
 
     private final ConnectingClients connecting = new ConnectingClients();
     private final TlsHandshakeQueue queue = new TlsHandshakeQueue(TIMEOUT, new TlsHandshakeFailureLog(line -> {}, 0));
-    private final IncompleteFrameLimit frames = new IncompleteFrameLimit(1 << 20, TestAdmission.control());
+    private final IncompleteFrameLimit frames =
+            new IncompleteFrameLimit(1 << 20, System::nanoTime, TestAdmission.control());
 
     @Test
     void clients_thatWaitToBeAccepted_areACrowd(@TempDir Path folder) throws Exception {
