@@ -2,10 +2,9 @@ package io.lockstep.node.raft.jraft;
 
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.util.CRC64;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
-import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,6 @@ class FastChecksumRaftOptions extends RaftOptions {
     private static final class Sliced extends CRC64 {
         private static final long POLYNOMIAL = 0x42F0E1EBA9EA3693L;
         private static final int STEP = 16;
-        private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
         /** At {@code 256 * n + b}: the checksum of the byte b, followed by n zero bytes. */
         private static final long[] TABLE = new long[STEP * 256];
@@ -54,6 +52,7 @@ class FastChecksumRaftOptions extends RaftOptions {
         private record Known(WeakReference<byte[]> bytes, int offset, int length, long sum) {}
 
         private final @Nullable Known[] known = new Known[16];
+        private final long[] words = new long[256];
         private int oldest;
         private long value;
 
@@ -80,26 +79,46 @@ class FastChecksumRaftOptions extends RaftOptions {
         }
 
         private void compute(byte[] bytes, int offset, int length) {
-            int at = offset;
-            long sum = value;
-            for (; at <= offset + length - STEP; at += STEP) {
-                sum = of(sum ^ (long) WORDS.get(bytes, at), 8 * 256) ^ of((long) WORDS.get(bytes, at + 8), 0);
+            int wholeBytes = length - length % STEP;
+            LongBuffer unread = ByteBuffer.wrap(bytes, offset, wholeBytes).asLongBuffer();
+            while (unread.hasRemaining()) {
+                int count = Math.min(words.length, unread.remaining());
+                unread.get(words, 0, count);
+                addWords(count);
             }
-            value = sum;
-            for (; at < offset + length; at++) {
+            for (int at = offset + wholeBytes; at < offset + length; at++) {
                 update(bytes[at]);
             }
         }
 
-        private static long of(long word, int table) {
-            return ofHalf((int) word, table) ^ ofHalf((int) (word >>> 32), table + 4 * 256);
-        }
-
-        private static long ofHalf(int half, int table) {
-            return TABLE[table + (half & 0xFF)]
-                    ^ TABLE[table + 256 + (half >>> 8 & 0xFF)]
-                    ^ TABLE[table + 512 + (half >>> 16 & 0xFF)]
-                    ^ TABLE[table + 768 + (half >>> 24)];
+        /** The loop calls nothing. In a small container no optimising compiler runs, and calls would double its time. */
+        private void addWords(int count) {
+            long sum = value;
+            for (int at = 0; at < count; at += 2) {
+                long front = sum ^ words[at];
+                int first = (int) (front >>> 32);
+                int second = (int) front;
+                int third = (int) (words[at + 1] >>> 32);
+                int fourth = (int) words[at + 1];
+                long ofFirst = TABLE[12 * 256 + (first & 0xFF)]
+                        ^ TABLE[13 * 256 + (first >>> 8 & 0xFF)]
+                        ^ TABLE[14 * 256 + (first >>> 16 & 0xFF)]
+                        ^ TABLE[15 * 256 + (first >>> 24)];
+                long ofSecond = TABLE[8 * 256 + (second & 0xFF)]
+                        ^ TABLE[9 * 256 + (second >>> 8 & 0xFF)]
+                        ^ TABLE[10 * 256 + (second >>> 16 & 0xFF)]
+                        ^ TABLE[11 * 256 + (second >>> 24)];
+                long ofThird = TABLE[4 * 256 + (third & 0xFF)]
+                        ^ TABLE[5 * 256 + (third >>> 8 & 0xFF)]
+                        ^ TABLE[6 * 256 + (third >>> 16 & 0xFF)]
+                        ^ TABLE[7 * 256 + (third >>> 24)];
+                long ofFourth = TABLE[fourth & 0xFF]
+                        ^ TABLE[256 + (fourth >>> 8 & 0xFF)]
+                        ^ TABLE[2 * 256 + (fourth >>> 16 & 0xFF)]
+                        ^ TABLE[3 * 256 + (fourth >>> 24)];
+                sum = (ofFirst ^ ofSecond) ^ (ofThird ^ ofFourth);
+            }
+            value = sum;
         }
 
         @Override
