@@ -26,4 +26,19 @@ class ConnectingClientsTest {
         assertThat(connecting.isCrowd(nowNanos + MILLISECONDS.toNanos(Math.max(500, 5 * gapMillis))))
                 .isFalse();
     }
+
+    @ParameterizedTest
+    @CsvSource({"10, 5000, true", "100, 5000, false", "10, 11000, false"})
+    void crowd_goesOnForAWhile_ifManyClientsLogInWithoutWaiting(long gapMillis, long untilMillis, boolean crowd) {
+        ConnectingClients connecting = new ConnectingClients();
+        for (int i = 0; i < 20; i++) {
+            connecting.onWaitEnded(MILLISECONDS.toNanos(600), 0);
+        }
+
+        for (long millis = 1_000; millis <= untilMillis; millis += gapMillis) {
+            connecting.onWaitEnded(0, MILLISECONDS.toNanos(millis));
+        }
+
+        assertThat(connecting.isCrowd(MILLISECONDS.toNanos(untilMillis))).isEqualTo(crowd);
+    }
 }
