@@ -280,7 +280,7 @@ class ImportRulesTest {
                 .containsOnly("serve.upkeep.CpuThrottle");
     }
 
-    /** The exceptions run once at a start or without a node, or watch the machine's clock itself. */
+    /** The exceptions run once at a start or without a node, watch the machine's clock itself, or judge certificates by it. */
     @Test
     void wallTime_comesFromTheClockOfUpkeep() {
         assertThat(
@@ -290,6 +290,7 @@ class ImportRulesTest {
                 .isSubsetOf(
                         "datadir.identity.SingleMemberRebootstrap",
                         "boot.ports.NodeTls",
+                        "base.tls.LoadedPortTls",
                         "raft.bootstrap.SplitBrainGuard",
                         "serve.read.ClockSource");
         assertThat(usersOf(".*MaintenanceClock.SYSTEM"))
