@@ -1,5 +1,6 @@
 package io.lockstep.harness.cluster;
 
+import io.lockstep.harness.network.CallMessage;
 import io.lockstep.harness.network.ClientLink;
 import io.lockstep.harness.process.ProcessTree;
 import io.lockstep.harness.server.ServerKind;
@@ -8,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The user's programs that run against a cluster, and end with it. The lock orders the thread that starts them, the
@@ -19,11 +21,17 @@ public final class ClientPrograms {
     private final List<ProgramCopy> copies = new ArrayList<>();
     private final WriteTrap answerTrap = new WriteTrap();
     private final WriteTrap crashTrap = new WriteTrap();
+    private ObjIntConsumer<CallMessage> listener = (message, copy) -> {};
     private boolean closed;
 
     ClientPrograms(Path runFolder, List<ServerKind.Address> members) {
         this.runFolder = runFolder;
         this.members = members;
+    }
+
+    /** Passes the requests and answers of the copies that start from now on to the listener, with the copy's number. */
+    public synchronized void onMessage(ObjIntConsumer<CallMessage> listener) {
+        this.listener = listener;
     }
 
     /** Starts a command in the user's folder and environment, as copy {@code number} of {@code count}. */
@@ -33,8 +41,10 @@ public final class ClientPrograms {
         }
         List<InetSocketAddress> targets = new ArrayList<>();
         members.forEach(member -> targets.add(new InetSocketAddress(member.host(), member.clientPort())));
+        ObjIntConsumer<CallMessage> current = listener;
         // Many clients prefer their first endpoint.
-        ClientLink link = new ClientLink(targets, 1 + Math.floorMod(number - 1, targets.size()));
+        ClientLink link = new ClientLink(
+                targets, 1 + Math.floorMod(number - 1, targets.size()), message -> current.accept(message, number));
         try {
             ProgramCopy copy = new ProgramCopy(
                     number, link, () -> new ProcessTree(builder(command, link, number, count), runFolder));

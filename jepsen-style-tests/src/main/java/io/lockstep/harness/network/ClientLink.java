@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -29,6 +30,7 @@ public final class ClientLink implements AutoCloseable {
     public static final String HOST = "127.0.0.1";
     private static final int KEPT_BYTES = 256 << 10;
 
+    private final Consumer<CallMessage> listener;
     private final List<TcpRelay> relays = new ArrayList<>();
 
     /** The port of each member's relay, by the member's own address. The relays' threads read it. */
@@ -50,6 +52,7 @@ public final class ClientLink implements AutoCloseable {
         final Socket socket;
         final int member;
         final CallDecoder calls;
+        final MessageDecoder messages = new MessageDecoder(listener);
         boolean hasHeldAnswer;
 
         Connection(Socket socket, int member) {
@@ -69,6 +72,13 @@ public final class ClientLink implements AutoCloseable {
 
     /** @param firstMember the member whose endpoint is listed first */
     public ClientLink(List<InetSocketAddress> members, int firstMember) throws IOException {
+        this(members, firstMember, message -> {});
+    }
+
+    /** @param listener receives the requests and answers as they pass, on the relays' threads, and must not block */
+    public ClientLink(List<InetSocketAddress> members, int firstMember, Consumer<CallMessage> listener)
+            throws IOException {
+        this.listener = listener;
         lastReadMember = firstMember;
         try {
             for (int i = 0; i < members.size(); i++) {
@@ -119,6 +129,7 @@ public final class ClientLink implements AutoCloseable {
         }
         connection.calls.fromClient(buffer, count);
         waitWhile(() -> cut);
+        connection.messages.fromClient(buffer, count);
     }
 
     private synchronized void passAnswer(Connection connection, byte[] buffer, int count) {
@@ -128,6 +139,7 @@ public final class ClientLink implements AutoCloseable {
         holdsAnswers |= connection.calls.fromMember(buffer, count).stream().anyMatch(startsHold);
         connection.hasHeldAnswer = holdsAnswers;
         waitWhile(() -> cut || holdsAnswers);
+        connection.messages.fromMember(buffer, count, !connection.socket.isClosed());
     }
 
     /**

@@ -12,7 +12,9 @@ final class Http2FrameSplitter {
     private static final int HEADER_BYTES = 9;
     private static final int DATA = 0;
     private static final int HEADERS = 1;
+    private static final int RST_STREAM = 3;
     private static final int CONTINUATION = 9;
+    private static final int END_STREAM = 0x1;
     private static final int END_HEADERS = 0x4;
     private static final int PADDED = 0x8;
     private static final int PRIORITY = 0x20;
@@ -23,14 +25,25 @@ final class Http2FrameSplitter {
     /** The bytes of the current frame that have arrived. It is negative during the preface. */
     private int arrived;
 
-    /** @param content the payload without padding and priority */
-    record Frame(int type, int flags, int stream, ByteBuffer content) {
+    /**
+     * @param content the payload without padding and priority
+     * @param droppedBytes how much of a large payload is missing from the content
+     */
+    record Frame(int type, int flags, int stream, ByteBuffer content, int droppedBytes) {
         boolean hasData() {
             return type == DATA && content.hasRemaining();
         }
 
         boolean hasHeaders() {
             return type == HEADERS || type == CONTINUATION;
+        }
+
+        boolean hasTrailers() {
+            return type == HEADERS && (flags & END_STREAM) != 0;
+        }
+
+        boolean resetsStream() {
+            return type == RST_STREAM;
         }
 
         boolean endsHeaders() {
@@ -63,11 +76,13 @@ final class Http2FrameSplitter {
         int flags = kept.get(4);
         boolean padded = (type == DATA || type == HEADERS) && (flags & PADDED) != 0;
         int from = HEADER_BYTES + (padded ? 1 : 0) + (type == HEADERS && (flags & PRIORITY) != 0 ? PRIORITY_BYTES : 0);
-        int to = Math.min(kept.position(), arrived - (padded ? Byte.toUnsignedInt(kept.get(HEADER_BYTES)) : 0));
+        int end = arrived - (padded ? Byte.toUnsignedInt(kept.get(HEADER_BYTES)) : 0);
+        int to = Math.min(kept.position(), end);
         return new Frame(
                 type,
                 flags,
                 kept.getInt(5),
-                ByteBuffer.wrap(Arrays.copyOfRange(kept.array(), from, Math.max(from, to))));
+                ByteBuffer.wrap(Arrays.copyOfRange(kept.array(), from, Math.max(from, to))),
+                end - to);
     }
 }
