@@ -1,51 +1,44 @@
 package io.lockstep.jepsen.run;
 
-import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.server.LockstepServer;
-import io.lockstep.jepsen.nemesis.FaultKind;
-import java.io.IOException;
+import io.lockstep.jepsen.timeline.Observation;
+import io.lockstep.jepsen.timeline.Observation.LeaseGranted;
+import io.lockstep.jepsen.timeline.Observation.RevocationSent;
+import io.lockstep.jepsen.timeline.StoreHistory;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 
-/** Counts the leases that a cluster has expired. It misses those of a killed leader since the last poll. */
+/**
+ * Counts the leases that have expired, from what was observed. The nodes' metrics would not do, because a killed node
+ * takes its count with it.
+ */
 final class ExpiredLeaseCounter {
-    private final Cluster cluster;
-    private final String metric;
+    private ExpiredLeaseCounter() {}
 
-    /** By process id, since a restart resets the metric. The nemesis thread polls, and then the thread of the run. */
-    private final Map<Long, Long> counts = new ConcurrentHashMap<>();
-
-    ExpiredLeaseCounter(Cluster cluster) {
-        this.cluster = cluster;
-        this.metric = cluster.kind() instanceof LockstepServer
-                ? "etcd_server_lease_expired_total"
-                : "etcd_debugging_server_lease_expired_total";
+    /** A lease has expired if that has deleted a key, or if it has gone although nobody asked to revoke it. */
+    static long count(StoreRecorder recorder) {
+        // In this order, a lease that is granted meanwhile does not count.
+        List<Observation> observations = recorder.observations();
+        Set<Long> expired =
+                new HashSet<>(StoreHistory.of(observations, Map.of()).expiredLeases());
+        recorder.liveLeases().ifPresent(live -> {
+            Set<Long> gone = neverRevoked(observations);
+            gone.removeAll(live);
+            expired.addAll(gone);
+        });
+        return expired.size();
     }
 
-    /** Polls if this fault may end a node's process. Polling before every fault would delay them on a busy machine. */
-    void pollBefore(FaultKind next) {
-        if (!next.needsProgram() && next.group() != FaultKind.Group.PARTITION) {
-            poll();
-        }
-    }
-
-    void poll() {
-        if (!cluster.programs().haveConnected()) {
-            return;
-        }
-        for (int node : cluster.nodes()) {
-            try {
-                cluster.health().metric(node, metric).ifPresent(count -> counts.put(cluster.pid(node), (long) count));
-            } catch (IOException down) {
-                // Its last count stays.
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
+    private static Set<Long> neverRevoked(List<Observation> observations) {
+        Set<Long> leases = new HashSet<>();
+        for (Observation observation : observations) {
+            if (observation instanceof LeaseGranted grant && grant.lease() != 0) {
+                leases.add(grant.lease());
+            } else if (observation instanceof RevocationSent revocation) {
+                leases.remove(revocation.lease());
             }
         }
-    }
-
-    long total() {
-        return counts.values().stream().mapToLong(Long::longValue).sum();
+        return leases;
     }
 }

@@ -9,15 +9,18 @@ import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.jepsen.run.ProgramOutput.Line;
+import io.lockstep.jepsen.timeline.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The HTML report of a run of the user's program: its output on the time line of the faults. */
+/** The HTML report of a run of the user's program: its output on the timeline of the faults. */
 final class ProgramReport {
     private static final Kind PRINTS = new Kind("prints a line", Fill.SOLID);
     private static final Kind PAUSED = new Kind("paused", Fill.STRIPED);
@@ -29,12 +32,14 @@ final class ProgramReport {
 
     private final RunResult runResult;
     private final List<ProgramExit> exits;
+    private final ProgramTimeline timeline;
     private final List<Line> lines;
     private final List<FaultRecord> faults;
     private final ReportCharts charts;
     private final HtmlPage page;
 
-    private ProgramReport(RunResult runResult, List<ProgramExit> exits) {
+    private ProgramReport(RunResult runResult, List<ProgramExit> exits, ProgramTimeline timeline) {
+        this.timeline = timeline;
         this.runResult = runResult;
         this.exits = exits;
         this.lines = exits.stream()
@@ -48,12 +53,17 @@ final class ProgramReport {
                 new HtmlPage(runResult.verdict() + ": " + runResult.options().title());
     }
 
-    static String of(ProgramCoverage coverage, RunResult runResult, List<ProgramExit> exits) {
-        return new ProgramReport(runResult, exits).write(coverage);
+    static String of(ProgramCoverage coverage, RunResult runResult, List<ProgramExit> exits, ProgramTimeline timeline) {
+        return new ProgramReport(runResult, exits, timeline).write(coverage);
     }
 
     private String write(ProgramCoverage coverage) {
         head();
+        timeline.excerpt().ifPresent(excerpt -> {
+            page.paragraph(excerpt.reason());
+            log(excerpt.entries(), Entry::isUnusual);
+            page.paragraph("These rows are a selection. The timeline below has the others.");
+        });
         page.verbatim(String.join("\n", coverage.lines()));
         aroundFaults();
         page.figure(
@@ -61,9 +71,11 @@ final class ProgramReport {
                         .lanes(
                                 "Output and faults",
                                 exits.stream().map(this::lane).toList()),
-                "The shaded areas are the faults, by their numbers. Point at a mark to read its line; the time line lists them.");
-        page.section("Time line", "");
-        timeLine();
+                "The shaded areas are the faults, by their numbers. Point at a mark to read its line; the timeline lists them.");
+        page.section(
+                "Timeline",
+                "Of very many events in the store, it has only those closest to the rows above, or to the end.");
+        log(timeline.all(), row -> row.isUnusual() || Set.of("", Entry.FAULT).contains(row.source()));
         page.figure("State of the nodes", charts.states(), "The role and the term that each node reported.");
         page.section("Repeat this run", "").verbatim(coverage.options().again());
         return page.end();
@@ -74,16 +86,27 @@ final class ProgramReport {
         if (runResult.verdict() == Verdict.VALID) {
             page.paragraph("Faults took effect while the program ran, and neither a copy nor the check failed.");
         }
-        exits.stream()
+        List<ProgramExit> failed = exits.stream()
                 .filter(ProgramExit::failed)
-                .forEach(exit -> page.notice(exit.describe()
-                        + exit.lastLines(1).stream()
-                                .map(line -> ". Its last line: " + line)
-                                .findFirst()
-                                .orElse("")));
+                .sorted(Comparator.comparingDouble(ProgramExit::seconds))
+                .toList();
+        if (!failed.isEmpty()) {
+            page.notice(failure(failed));
+        }
         runResult.results().stream()
                 .filter(result -> result.verdict() == Verdict.UNKNOWN)
                 .forEach(result -> result.problems().forEach(page::notice));
+    }
+
+    /** One notice leaves the first screen to the excerpt, however many copies have failed. */
+    private static String failure(List<ProgramExit> failed) {
+        ProgramExit first = failed.get(0);
+        String others = failed.stream().skip(1).map(ProgramExit::name).collect(Collectors.joining(", "));
+        return first.describe()
+                + (others.isEmpty() ? "" : " (also failed: " + others + ")")
+                + first.lastLines(1).stream()
+                        .map(line -> ". Its last line: " + line)
+                        .collect(Collectors.joining());
     }
 
     private Lane lane(ProgramExit exit) {
@@ -149,26 +172,9 @@ final class ProgramReport {
                 : text.substring(0, text.offsetByCodePoints(0, MAX_EXCERPT_CHARS)) + "…";
     }
 
-    private void timeLine() {
-        List<Line> all = new ArrayList<>(lines);
-        for (FaultRecord fault : runResult.faults()) {
-            String name = fault.kind().label();
-            all.add(new Line(
-                    began(fault),
-                    "",
-                    name + (fault.effective() ? " begins: " : " has no proven effect: ") + fault.detail()));
-            all.add(new Line(ended(fault), "", name + " ends"));
-        }
-        for (ProgramExit exit : exits) {
-            // The last lines may be read just after the exit.
-            all.add(new Line(
-                    exit.lines().stream().mapToDouble(Line::seconds).reduce(exit.seconds(), Math::max),
-                    "",
-                    exit.describe()));
-        }
-        all.sort(Comparator.comparingDouble(Line::seconds));
-        page.log(all.stream()
-                .map(line -> new HtmlPage.LogLine(line.format(), line.source().isEmpty()))
+    private void log(List<Entry> rows, Predicate<Entry> highlighted) {
+        page.log(rows.stream()
+                .map(row -> new HtmlPage.LogLine(row.format(), highlighted.test(row)))
                 .toList());
     }
 

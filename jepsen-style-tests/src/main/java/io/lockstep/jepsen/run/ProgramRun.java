@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.run;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.NodeProbe;
 import io.lockstep.harness.cluster.ProgramCopy;
 import io.lockstep.harness.process.BackgroundThreadGroup;
 import io.lockstep.harness.process.ProblemList;
@@ -12,6 +13,7 @@ import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.jepsen.nemesis.FaultSchedule;
 import io.lockstep.jepsen.nemesis.Nemesis;
 import io.lockstep.jepsen.run.ProgramExit.Phase;
+import io.lockstep.jepsen.timeline.Observation.Compaction;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +55,7 @@ public final class ProgramRun {
     private final Consumer<String> progress;
     private final long originNanos = System.nanoTime();
     private final ProgramClock clock = new ProgramClock(originNanos);
-    private final ExpiredLeaseCounter expiredLeases;
+    private final StoreRecorder recorder;
     private final List<RunningProgram> copies = new ArrayList<>();
     private final List<ProgramExit> exits = new ArrayList<>();
     private final List<CheckResult> results = new ArrayList<>();
@@ -63,11 +65,18 @@ public final class ProgramRun {
 
     private final List<String> clusterProblems = new CopyOnWriteArrayList<>();
 
+    private long expiredLeases;
+
     private ProgramRun(ProgramOptions options, Cluster cluster, Path folder, Consumer<String> progress) {
         this.options = options;
         this.test = options.test();
         this.cluster = cluster;
-        this.expiredLeases = new ExpiredLeaseCounter(cluster);
+        this.recorder = new StoreRecorder(
+                cluster.endpoints().stream()
+                        .map(node -> new NodeProbe(node.host(), node.port()))
+                        .toList(),
+                originNanos);
+        cluster.programs().onMessage(recorder::record);
         this.schedule = FaultSchedule.of(test.seed(), test.faults(), SCHEDULE);
         this.folder = folder;
         this.progress = progress;
@@ -101,17 +110,19 @@ public final class ProgramRun {
             });
             runResult = run.observe();
         }
-        ProgramCoverage coverage = new ProgramCoverage(options, runResult.faults(), run.expiredLeases.total());
-        String conclusion = TextReport.conclusion(runResult, coverage.lines());
+        ProgramCoverage coverage = new ProgramCoverage(options, runResult.faults(), run.expiredLeases);
+        ProgramTimeline timeline = new ProgramTimeline(runResult, run.exits, run.recorder.observations());
+        String conclusion = timeline.excerptAsText() + TextReport.conclusion(runResult, coverage.lines());
         Files.writeString(folder.resolve("report.txt"), conclusion);
-        Files.writeString(folder.resolve("report.html"), ProgramReport.of(coverage, runResult, run.exits));
+        Files.writeString(folder.resolve("report.html"), ProgramReport.of(coverage, runResult, run.exits, timeline));
         progress.accept(conclusion);
         return runResult;
     }
 
     private RunResult observe() throws IOException {
         NodeStatePoller states = new NodeStatePoller(cluster);
-        try (states) {
+        try (states;
+                recorder) {
             runCopies();
             List<String> unhealed = RunSteps.heal(cluster, clusterProblems.isEmpty());
             clusterProblems.addAll(unhealed);
@@ -121,6 +132,9 @@ public final class ProgramRun {
                 runCheck(options.check());
             }
         }
+        cluster.compactions()
+                .forEach(compaction -> recorder.add(
+                        new Compaction((compaction.sentNanos() - originNanos) / 1e9, compaction.revision())));
         clusterProblems.addAll(AvailabilityChecker.check(faults).problems());
         clusterProblems.addAll(ServerLogChecker.check(cluster.logs(), cluster.unexpectedEvents())
                 .problems());
@@ -160,7 +174,7 @@ public final class ProgramRun {
             }
         }
         clusterProblems.addAll(nemesis.uncaughtExceptions());
-        expiredLeases.poll();
+        expiredLeases = ExpiredLeaseCounter.count(recorder);
         double endSeconds =
                 exits.stream().mapToDouble(ProgramExit::seconds).max().orElseThrow();
         faults.removeIf(fault -> (fault.beganNanos() - originNanos) / 1e9 > endSeconds);
@@ -218,8 +232,6 @@ public final class ProgramRun {
         progress.accept(TextReport.progress(fault));
         if (fault.recoveryMillis() < 0) {
             clusterProblems.add("no recovery from " + fault.kind().label() + ", " + fault.detail());
-        } else if (faults.size() < schedule.steps().size()) {
-            expiredLeases.pollBefore(schedule.steps().get(faults.size()).kind());
         }
     }
 }

@@ -2,9 +2,13 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
+import io.lockstep.jepsen.timeline.Bytes;
+import io.lockstep.jepsen.timeline.Observation;
+import io.lockstep.jepsen.timeline.Observation.Change;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,6 +30,7 @@ final class ProgramReportTest {
 
     private final StringWriter log = new StringWriter();
     private final List<String> echoed = new ArrayList<>();
+    private final List<Observation> observations = new ArrayList<>();
     private final ProgramOutput output = new ProgramOutput("copy 1", 1000, new PrintWriter(log), echoed::add);
 
     @TempDir
@@ -55,9 +60,9 @@ final class ProgramReportTest {
 
         String html = report();
         assertThat(html).doesNotContain("<blink>", "\033", "\0").contains("<td>read 4</td><td>–</td><td>&lt;/script");
-        assertThat(html.substring(html.indexOf("Time line"), html.indexOf("State of the nodes")))
+        assertThat(html.substring(html.indexOf("Timeline"), html.indexOf("State of the nodes")))
                 .containsSubsequence(
-                        "Time line",
+                        "Timeline",
                         "read 4\n",
                         "pause-copy begins",
                         "pause-copy ends",
@@ -77,6 +82,25 @@ final class ProgramReportTest {
                 .contains(
                         "took effect: 1 pause-copy", "<th>1: 2.0 to 5.0 s", "<td>before</td><td>–</td><td>after</td>");
         assertThat(html).contains("\"label\":\"1\"", "[1998 lines are left out", "soon after");
+    }
+
+    @Test
+    void report_ofAFailure_beginsWithItAndWithTheStoresEventsAsText() {
+        Bytes key = Bytes.of(ByteString.copyFromUtf8("<blink>"));
+        observations.add(new Change(1, 2, key, key, 7, false));
+        observations.add(new Change(4, 3, key, key, 0, true));
+        print("gone\n", 6);
+
+        String html = report();
+
+        assertThat(html).doesNotContain("<blink>");
+        assertThat(html.substring(0, html.indexOf("took effect: ")))
+                .containsSubsequence(
+                        "copy 1 exited with 3. Its last line: gone",
+                        "pause-copy begins",
+                        "expired, which deleted `&lt;blink&gt;`\n</mark>",
+                        "pause-copy ends",
+                        "copy 1  gone");
     }
 
     @Test
@@ -204,6 +228,10 @@ final class ProgramReportTest {
                 List.of(),
                 List.of(ProgramChecker.exits("program", exits)),
                 folder);
-        return ProgramReport.of(coverage("copies", runResult.faults()), runResult, exits);
+        return ProgramReport.of(
+                coverage("copies", runResult.faults()),
+                runResult,
+                exits,
+                new ProgramTimeline(runResult, exits, observations));
     }
 }

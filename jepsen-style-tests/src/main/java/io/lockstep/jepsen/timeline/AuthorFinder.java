@@ -1,0 +1,100 @@
+package io.lockstep.jepsen.timeline;
+
+import io.lockstep.jepsen.timeline.Observation.Call;
+import io.lockstep.jepsen.timeline.Observation.Change;
+import io.lockstep.jepsen.timeline.Observation.RevocationSent;
+import io.lockstep.jepsen.timeline.Observation.WriteAnswered;
+import io.lockstep.jepsen.timeline.Observation.WriteSent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Finds the call that has made a change. An answer that names the change's revision proves it. Otherwise the call is
+ * among the recent ones whose revision is unknown, and that name the key.
+ */
+final class AuthorFinder {
+    /** How long after its request a write may still take effect. This outlasts an outage of the cluster. */
+    private static final double MAX_DELAY_SECONDS = 20;
+
+    private static final int MAX_CANDIDATES = 200;
+
+    private final Map<Call, WriteAnswered> answers = new HashMap<>();
+    private final Map<Long, List<WriteSent>> byRevision = new HashMap<>();
+    private final NavigableMap<Double, WriteSent> withoutRevision = new TreeMap<>();
+    private final Map<Long, RevocationSent> revocations = new HashMap<>();
+
+    /**
+     * @param answered whether the copy has learnt the outcome
+     * @param proven whether an answer has confirmed that the call changed a key
+     */
+    record Author(int copy, boolean answered, boolean proven) {}
+
+    AuthorFinder(List<Observation> observations) {
+        for (Observation observation : observations) {
+            if (observation instanceof WriteAnswered answer) {
+                answers.put(answer.call(), answer);
+            } else if (observation instanceof RevocationSent revocation) {
+                revocations.putIfAbsent(revocation.lease(), revocation);
+            }
+        }
+        for (Observation observation : observations) {
+            if (observation instanceof WriteSent write) {
+                index(write);
+            }
+        }
+    }
+
+    private void index(WriteSent write) {
+        WriteAnswered answer = answers.get(write.call());
+        for (long revision : answer == null ? List.of(0L) : answer.revisions()) {
+            if (revision == 0) {
+                withoutRevision.put(write.seconds(), write);
+            } else {
+                byRevision.computeIfAbsent(revision, same -> new ArrayList<>()).add(write);
+            }
+        }
+    }
+
+    /** Returns the copies that may have made the change, with the latest such call of each. */
+    List<Author> candidates(Change change) {
+        List<Author> proven = authors(byRevision.getOrDefault(change.revision(), List.of()), change);
+        if (!proven.isEmpty()) {
+            return proven;
+        }
+        return authors(
+                withoutRevision
+                        .subMap(change.seconds() - MAX_DELAY_SECONDS, true, change.seconds(), true)
+                        .descendingMap()
+                        .values(),
+                change);
+    }
+
+    private List<Author> authors(Collection<WriteSent> writes, Change change) {
+        Map<Integer, Author> byCopy = new TreeMap<>();
+        writes.stream()
+                .limit(MAX_CANDIDATES)
+                .filter(write -> write.seconds() <= change.seconds())
+                .filter(write -> (change.deleted() ? write.deletions() : write.puts())
+                        .stream().anyMatch(keys -> keys.contains(change.key())))
+                .forEach(write -> byCopy.putIfAbsent(write.call().copy(), author(write.call())));
+        return List.copyOf(byCopy.values());
+    }
+
+    private Author author(Call call) {
+        WriteAnswered answer = answers.get(call);
+        return new Author(call.copy(), answer != null && answer.delivered(), answer != null);
+    }
+
+    /** Returns the copy that had asked to revoke this lease by then. An undecoded request has the lease 0. */
+    Optional<Integer> revoker(long lease, double seconds) {
+        return Optional.ofNullable(revocations.getOrDefault(lease, revocations.get(0L)))
+                .filter(revocation -> revocation.seconds() <= seconds)
+                .map(RevocationSent::copy);
+    }
+}

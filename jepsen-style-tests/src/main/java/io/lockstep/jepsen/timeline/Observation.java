@@ -1,0 +1,48 @@
+package io.lockstep.jepsen.timeline;
+
+import java.util.List;
+
+/**
+ * One thing that the store's watch or a copy's link has seen. Times are seconds since the program's start. Copies are
+ * numbered from 1, and the check is copy 0.
+ */
+public sealed interface Observation {
+    double seconds();
+
+    /** A put or a deletion in the store. It does not say who made it. */
+    record Change(double seconds, long revision, Bytes key, Bytes value, long lease, boolean deleted)
+            implements Observation {}
+
+    /** The store's watch has missed the changes before this revision, because they were compacted. */
+    record MissedChanges(double seconds, long revision) implements Observation {}
+
+    record Compaction(double seconds, long revision) implements Observation {}
+
+    /** Identifies a call by its copy and the {@link System#nanoTime} of its request. */
+    record Call(int copy, long sentNanos) {}
+
+    /** A request that may put or delete these keys. */
+    record WriteSent(double seconds, Call call, List<KeyRange> puts, List<KeyRange> deletions) implements Observation {}
+
+    /** @param revisions those that the call has made; 0 stands for one that the answer does not tell */
+    record WriteAnswered(double seconds, Call call, List<Long> revisions, boolean delivered) implements Observation {}
+
+    /** @param revision the one at which the member has read, or 0 if that is unknown */
+    record Read(double seconds, int copy, KeyRange keys, long revision, boolean serializable) implements Observation {}
+
+    record LeaseGranted(double seconds, long lease) implements Observation {}
+
+    record RevocationSent(double seconds, int copy, long lease) implements Observation {}
+
+    /** A member has answered a keep-alive with a TTL of 0. */
+    record RenewalRefused(double seconds, int copy) implements Observation {}
+
+    /** @param revision the first one that the watch can deliver */
+    record WatchCreated(double seconds, int copy, KeyRange keys, long revision, boolean fromNow)
+            implements Observation {}
+
+    /** @param revision that of the last event, or 0 if the answer could not be decoded */
+    record WatchDelivered(double seconds, int copy, KeyRange keys, long revision) implements Observation {}
+
+    record WatchCompacted(double seconds, int copy, KeyRange keys, long compactRevision) implements Observation {}
+}

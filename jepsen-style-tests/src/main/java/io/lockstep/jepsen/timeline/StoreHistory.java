@@ -1,0 +1,62 @@
+package io.lockstep.jepsen.timeline;
+
+import io.lockstep.jepsen.timeline.Entry.Weight;
+import io.lockstep.jepsen.timeline.Observation.Change;
+import io.lockstep.jepsen.timeline.Observation.Compaction;
+import io.lockstep.jepsen.timeline.Observation.MissedChanges;
+import io.lockstep.jepsen.timeline.Observation.Read;
+import io.lockstep.jepsen.timeline.Observation.RenewalRefused;
+import io.lockstep.jepsen.timeline.Observation.WatchCompacted;
+import io.lockstep.jepsen.timeline.Observation.WatchCreated;
+import io.lockstep.jepsen.timeline.Observation.WatchDelivered;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What has happened in the store during a run, as rows of the timeline.
+ *
+ * @param expiredLeases those whose expiry has deleted a key
+ */
+public record StoreHistory(List<Entry> entries, Set<Long> expiredLeases) {
+    /** @param endSeconds when each copy ended, by its name */
+    public static StoreHistory of(List<Observation> observations, Map<String, Double> endSeconds) {
+        List<Observation> ordered = observations.stream()
+                .sorted(Comparator.comparingDouble(Observation::seconds))
+                .toList();
+        KeyNarrator keys = new KeyNarrator(ordered, endSeconds);
+        WatchNarrator watches = new WatchNarrator(ordered);
+        List<Entry> entries = new ArrayList<>();
+        for (Observation observation : ordered) {
+            if (observation instanceof Change change) {
+                entries.add(keys.change(change));
+            } else if (observation instanceof Read read) {
+                watches.read(read);
+                entries.add(keys.read(read));
+            } else if (observation instanceof RenewalRefused refusal) {
+                entries.add(keys.renewalRefused(refusal));
+            } else if (observation instanceof WatchCreated creation) {
+                entries.add(watches.created(creation));
+            } else if (observation instanceof WatchDelivered delivery) {
+                watches.delivered(delivery);
+            } else if (observation instanceof WatchCompacted cancellation) {
+                entries.add(watches.compacted(cancellation));
+            } else if (observation instanceof Compaction compaction) {
+                entries.add(notable(
+                        compaction,
+                        "a compaction of the history before revision " + compaction.revision() + " was requested"));
+            } else if (observation instanceof MissedChanges missed) {
+                keys.forget();
+                entries.add(
+                        notable(missed, "[some changes before revision " + missed.revision() + " were not recorded]"));
+            }
+        }
+        return new StoreHistory(List.copyOf(entries), Set.copyOf(keys.expiredLeases()));
+    }
+
+    private static Entry notable(Observation observation, String text) {
+        return Entry.ofStore(observation.seconds(), "", text, List.of()).with("", Weight.NOTABLE, List.of());
+    }
+}

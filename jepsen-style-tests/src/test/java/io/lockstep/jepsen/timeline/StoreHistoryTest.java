@@ -1,0 +1,144 @@
+package io.lockstep.jepsen.timeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("tools")
+final class StoreHistoryTest {
+    private final Transcript run = new Transcript();
+
+    @Test
+    void deletion_ofAnotherCopysLeasedKey_namesBothAndTheExpiryBefore() {
+        run.putWithLease(2, "lock", 7).vanish("lock").putWithLease(1, "lock", 8).delete(2, "lock");
+
+        assertThat(run.last().text()).isEqualTo("copy 2 deleted `lock`, which copy 1 held");
+        assertThat(run.last().related())
+                .map(Entry::text)
+                .containsExactly(
+                        "copy 1 put `lock` with a lease",
+                        run.entries().get(1).text(),
+                        "copy 2 put `lock` with a lease");
+    }
+
+    @Test
+    void deletion_ofAnOwnLockOrOfAQueuesItem_isRoutine() {
+        run.putWithLease(1, "lock", 7).delete(1, "lock").put(1, "item", "x").delete(2, "item");
+
+        assertThat(run.entries()).hasSize(4).noneMatch(Entry::isUnusual);
+    }
+
+    @Test
+    void expiry_afterWhichTheCopyNeverRegisters_saysSoUntilItDoes() {
+        run.putWithLease(1, "services/1", 7).vanish("services/1");
+        assertThat(run.last().text())
+                .isEqualTo(
+                        "the lease of copy 1 expired, which deleted `services/1`; copy 1 ran for another 98 s, but never put a key with a lease again");
+
+        run.putWithLease(1, "services/1", 8);
+        assertThat(run.entries().get(1).text()).isEqualTo("the lease of copy 1 expired, which deleted `services/1`");
+    }
+
+    @Test
+    void deletion_afterARevocationOrAnUnansweredCall_isNotCalledAnExpiry() {
+        assertThat(run.putWithLease(1, "a", 7).revoke(1, 7).vanish("a").last().text())
+                .isEqualTo("copy 1 revoked its lease, which deleted `a`");
+        assertThat(run.putWithLease(1, "b", 8)
+                        .sendDeletion(2, "b")
+                        .vanish("b")
+                        .last()
+                        .text())
+                .isEqualTo("`b` of copy 1 was deleted, by an unanswered call or by an expiry");
+    }
+
+    @Test
+    void put_overAChangeThatTheCopyHasNotRead_isUnusualUnlessItReadsAgain() {
+        run.put(2, "counter", "6").read(1, "counter").put(2, "counter", "9").put(1, "counter", "7");
+        assertThat(run.last().text())
+                .isEqualTo(
+                        "copy 1 put `counter` = `7`, which overwrote `9`, put by copy 2 after copy 1 had last read the key");
+
+        run.read(1, "counter").put(2, "counter", "8").read(1, "counter").put(1, "counter", "9");
+        assertThat(run.last().isUnusual()).isFalse();
+    }
+
+    @Test
+    void put_thatRepeatsAnother_isUnusualOnlyAfterALostAnswer() {
+        run.putAndLoseAnswer(1, "paid", "10").put(1, "paid", "10").put(1, "paid", "10");
+
+        assertThat(run.entries())
+                .map(Entry::text)
+                .containsExactly(
+                        "copy 1 put `paid` = `10`; it took effect, but the copy got no answer",
+                        "copy 1 put `paid` = `10` again, although its unanswered put had taken effect",
+                        "copy 1 put `paid` = `10`");
+    }
+
+    @Test
+    void read_ofALaggingMember_namesTheChangeThatItMissed() {
+        run.put(1, "seats", "2").put(1, "seats", "1").readStale(1, "seats", 2);
+
+        assertThat(run.last().text())
+                .isEqualTo("copy 1 read `seats` = `2`; this serializable read missed a change made 1.0 s earlier");
+    }
+
+    @Test
+    void watch_thatResumesAtTheCompaction_countsTheChangesThatItMissed() {
+        behindACompaction().watch(1, "route/", 6);
+
+        assertThat(run.last().text())
+                .isEqualTo(
+                        "copy 1 resumed its watch on the prefix `route/` at revision 6, without reading the keys again; it had seen revision 2, so it missed 2 changes of `route/b`, `route/c`");
+        assertThat(run.last().related())
+                .singleElement()
+                .matches(row -> row.text().endsWith("revision 6 is compacted"));
+    }
+
+    @Test
+    void watch_afterAReload_hasNoGap() {
+        assertThat(behindACompaction()
+                        .read(1, "route/")
+                        .watch(1, "route/", 6)
+                        .last()
+                        .isUnusual())
+                .isFalse();
+    }
+
+    @Test
+    void watch_beforeAReload_hasNoGap() {
+        behindACompaction().watch(1, "route/", 6).read(1, "route/");
+
+        assertThat(run.entries()).noneMatch(row -> row.text().contains("missed"));
+    }
+
+    @Test
+    void watch_afterAnAnswerThatWasNotDecoded_claimsNoGap() {
+        assertThat(behindACompaction()
+                        .deliver(1, "route/", 0)
+                        .watch(1, "route/", 6)
+                        .last()
+                        .isUnusual())
+                .isFalse();
+    }
+
+    @Test
+    void bytes_thatAreBinaryHugeOrControlCodes_areShownAsOneShortLine() {
+        assertThat(Bytes.of(ByteString.fromHex("00ff41")).quoted()).isEqualTo("`\\x00\\xffA`");
+        assertThat(Transcript.bytes("é\033[2J\n").quoted()).isEqualTo("`é\\x1b[2J\\x0a`");
+        assertThat(Transcript.bytes("€".repeat(500_000)).quoted())
+                .isEqualTo("`" + "€".repeat(48) + "…` (1,500,000 bytes)");
+        assertThat(Transcript.bytes("x".repeat(999) + "a")).isNotEqualTo(Transcript.bytes("x".repeat(999) + "b"));
+    }
+
+    private Transcript behindACompaction() {
+        return run.watch(1, "route/", 2)
+                .put(2, "route/a", "up")
+                .deliver(1, "route/", 2)
+                .put(2, "route/b", "up")
+                .put(2, "other", "up")
+                .put(2, "route/c", "up")
+                .cancelAsCompacted(1, "route/", 6);
+    }
+}

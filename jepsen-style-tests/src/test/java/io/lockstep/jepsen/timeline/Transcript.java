@@ -1,0 +1,109 @@
+package io.lockstep.jepsen.timeline;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.jepsen.timeline.Observation.Call;
+import io.lockstep.jepsen.timeline.Observation.Change;
+import io.lockstep.jepsen.timeline.Observation.Read;
+import io.lockstep.jepsen.timeline.Observation.RevocationSent;
+import io.lockstep.jepsen.timeline.Observation.WatchCompacted;
+import io.lockstep.jepsen.timeline.Observation.WatchCreated;
+import io.lockstep.jepsen.timeline.Observation.WatchDelivered;
+import io.lockstep.jepsen.timeline.Observation.WriteAnswered;
+import io.lockstep.jepsen.timeline.Observation.WriteSent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Builds the observations of a run. Each step takes a second, and each change a revision, starting with 2. */
+final class Transcript {
+    private final List<Observation> observations = new ArrayList<>();
+    private double seconds;
+    private long revision = 1;
+
+    static Bytes bytes(String text) {
+        return Bytes.of(ByteString.copyFromUtf8(text));
+    }
+
+    /** A name that ends with a slash stands for a prefix. */
+    static KeyRange keys(String name) {
+        return new KeyRange(bytes(name), bytes(name.endsWith("/") ? name.replaceFirst("/$", "0") : ""));
+    }
+
+    Transcript put(int copy, String key, String value) {
+        return write(copy, change(key, value, 0, false), true);
+    }
+
+    Transcript putWithLease(int copy, String key, long lease) {
+        return write(copy, change(key, "", lease, false), true);
+    }
+
+    Transcript putAndLoseAnswer(int copy, String key, String value) {
+        return write(copy, change(key, value, 0, false), false);
+    }
+
+    Transcript delete(int copy, String key) {
+        return write(copy, change(key, "", 0, true), true);
+    }
+
+    /** Sends a deletion that never gets an answer. */
+    Transcript sendDeletion(int copy, String key) {
+        return add(new WriteSent(++seconds, new Call(copy, observations.size()), List.of(), List.of(keys(key))));
+    }
+
+    Transcript revoke(int copy, long lease) {
+        return add(new RevocationSent(++seconds, copy, lease));
+    }
+
+    /** Deletes a key without a call. */
+    Transcript vanish(String key) {
+        return add(change(key, "", 0, true));
+    }
+
+    Transcript read(int copy, String name) {
+        return add(new Read(++seconds, copy, keys(name), revision, false));
+    }
+
+    Transcript readStale(int copy, String key, long atRevision) {
+        return add(new Read(++seconds, copy, keys(key), atRevision, true));
+    }
+
+    Transcript watch(int copy, String name, long fromRevision) {
+        return add(new WatchCreated(++seconds, copy, keys(name), fromRevision, false));
+    }
+
+    Transcript deliver(int copy, String name, long upToRevision) {
+        return add(new WatchDelivered(++seconds, copy, keys(name), upToRevision));
+    }
+
+    Transcript cancelAsCompacted(int copy, String name, long compactRevision) {
+        return add(new WatchCompacted(++seconds, copy, keys(name), compactRevision));
+    }
+
+    /** Both copies run for 100 s. */
+    List<Entry> entries() {
+        return StoreHistory.of(observations, Map.of("copy 1", 100.0, "copy 2", 100.0))
+                .entries();
+    }
+
+    Entry last() {
+        List<Entry> entries = entries();
+        return entries.get(entries.size() - 1);
+    }
+
+    private Change change(String key, String value, long lease, boolean deleted) {
+        return new Change(++seconds, ++revision, bytes(key), bytes(value), lease, deleted);
+    }
+
+    private Transcript write(int copy, Change change, boolean delivered) {
+        Call call = new Call(copy, observations.size());
+        List<KeyRange> keys = List.of(keys(change.key().text()));
+        add(new WriteSent(
+                seconds - 0.1, call, change.deleted() ? List.of() : keys, change.deleted() ? keys : List.of()));
+        return add(change).add(new WriteAnswered(seconds + 0.1, call, List.of(revision), delivered));
+    }
+
+    private Transcript add(Observation observation) {
+        observations.add(observation);
+        return this;
+    }
+}
