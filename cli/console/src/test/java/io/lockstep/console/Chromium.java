@@ -139,6 +139,13 @@ final class Chromium implements AutoCloseable {
         return this;
     }
 
+    /** Hides the matching elements, so that a picture for the manual lacks what would soon be out of date. */
+    Chromium hide(String selector) {
+        driver.executeScript(
+                "document.querySelectorAll(arguments[0]).forEach(e => e.style.display = 'none')", selector);
+        return this;
+    }
+
     /** Saves the page into target/screenshots, light and dark, narrow and wide. It must never scroll sideways. */
     Chromium photograph(String name) throws IOException {
         Path folder = Files.createDirectories(Path.of("target/screenshots"));

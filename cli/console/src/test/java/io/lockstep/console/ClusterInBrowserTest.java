@@ -159,6 +159,10 @@ final class ClusterInBrowserTest {
                 page.open(console.link())
                         .sees("Healthy", "7 members", "Standby", "paris → tokyo all keys", "Read-only")
                         .counts("line.up", 6 + 2);
+                // The first member's bound in the table, and then in the chart's legend.
+                String bounds =
+                        "tr:first-child [data-label=Staleness], .charts > :first-child li:first-child .chart-value";
+                page.eventually(() -> assertThat(page.text(bounds)).matches("≤ (\\d+ ms) \\1"));
                 KvNode victim = nodes.stream()
                         .skip(1)
                         .filter(node -> !node.isLeader())
@@ -172,6 +176,7 @@ final class ClusterInBrowserTest {
                 page.sees("has no contact with the leader")
                         .counts("line.down", 1)
                         .seesIn("[data-label=Latency]", "s")
+                        .hide(".members th:last-child, [data-label=Version]")
                         .photograph("cluster");
             }
         } finally {

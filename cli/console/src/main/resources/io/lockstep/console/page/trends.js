@@ -12,20 +12,11 @@ const RATE_MOMENTS = 4;
 const MAX_RATE = 1e6;
 
 /**
- * An idle member renews its staleness bound about once a second, so the bound rises and falls below this. The chart shows how far a
- * member is above it.
- */
-const IDLE_STALENESS_MILLIS = 2000;
-
-/** @type {(figures: Figures) => number | undefined} */
-const calmStaleness = ({ stalenessMillis }) => (stalenessMillis === undefined ? undefined : Math.max(IDLE_STALENESS_MILLIS, stalenessMillis));
-
-/**
  * The axis of a chart reaches at least to its top, so that noise looks small.
  * @type {Record<string, {title: string, hint: string, unit: string, top?: number, of: (figures: Figures) => number | undefined}>}
  */
 const OF_MEMBERS = {
-  staleness: { title: 'Proven staleness', hint: 'No copy is older. Up to 2 s is normal, and drawn as 2 s.', unit: 'ms', top: 10_000, of: calmStaleness },
+  staleness: { title: 'Proven staleness', hint: 'No copy is older. Up to 2 s is normal.', unit: 'ms', top: 10_000, of: (f) => f.stalenessMillis },
   lag: { title: 'Lag', hint: 'Log entries that a member has yet to apply.', unit: '', top: 20, of: (f) => f.lag },
   calls: { title: 'Calls', hint: 'Reads and writes of keys, from all clients.', unit: '/s', top: 10, of: (f) => f.callsPerSecond },
   latency: { title: 'Latency', hint: 'The mean time of those calls in the member.', unit: 'ms', top: 20, of: (f) => f.latencyMillis },
