@@ -33,11 +33,12 @@ public final class LeaseClock implements LeaseListener {
     private final LongSupplier nanoTime;
     private final long heapBytes;
 
-    /** Guarded by this, as are the next two fields. */
+    /** Guarded by this, as are the next three fields. */
     private final LeaseDeadlines deadlines = new LeaseDeadlines();
 
     private long outagesNanos;
     private long graceNanos;
+    private boolean overdueRenewed;
 
     public LeaseClock(LongSupplier nanoTime) {
         this(nanoTime, MemoryPlan.ofThisProcess().heapBytes());
@@ -116,8 +117,18 @@ public final class LeaseClock implements LeaseListener {
 
     @Override
     public synchronized void begins(Lease lease) {
-        deadlines.begins(lease, nowNanos());
+        long nowNanos = nowNanos();
+        overdueRenewed |=
+                graceNanos > 0 && deadlines.remainingNanos(lease.id(), nowNanos).orElse(-1) == 0;
+        deadlines.begins(lease, nowNanos);
         requireFits(deadlines.size());
+    }
+
+    /** Returns whether a grace has let a holder renew its lease after the TTL, since the last call. */
+    synchronized boolean takeOverdueRenewed() {
+        boolean renewed = overdueRenewed;
+        overdueRenewed = false;
+        return renewed;
     }
 
     @Override

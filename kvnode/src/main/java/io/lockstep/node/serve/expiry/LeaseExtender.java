@@ -56,7 +56,8 @@ public final class LeaseExtender {
         crowdWaits.sendIf(waitsHere, nowNanos);
         boolean waits = waitsHere || crowdWaits.holdsElsewhere(nowNanos);
         // On the leases' clock, so that an outage does not use up the grace.
-        long graceNanos = reconnects.observe(cluster.reachableVoters(), waits, clock.nowNanos() - outageNanos);
+        long graceNanos = reconnects.observe(
+                cluster.reachableVoters(), waits, clock.takeOverdueRenewed(), clock.nowNanos() - outageNanos);
         reportCrowd(graceNanos > 0 && clock.leases() > 0, waitsHere);
         return graceNanos;
     }

@@ -9,9 +9,13 @@ import java.util.concurrent.TimeUnit;
  * log-in. With thousands of them, the last would lose their leases in our own queues.
  *
  * <p><b>Rule.</b> For two minutes after a voter was lost or came back, no lease expires while a crowd waits in those
- * queues at any member. The last ones still have to renew, or have given up and pause before they retry. So the grace
- * continues for as long again as the crowd has waited, within limits. Late renewals are no evidence: etcd's C++ client
- * always renews one second before the end.
+ * queues at any member. No queue shows the clients that have passed it and still have to renew, or that pause before a
+ * retry. So the grace continues for as long again as it has been since that change of the voters, within limits. It also
+ * continues while holders renew leases whose TTL has passed, because only the grace has saved those. Renewals that are
+ * merely late are no evidence: etcd's C++ client always renews one second before the end.
+ *
+ * <p>For example, a member stops, and its clients wait for handshakes until second 4. The grace then lasts until second 8.
+ * If one of them renews an overdue lease in second 7, it lasts until second 14.
  *
  * <p><b>Why leases still end.</b> No client can begin the two minutes, and no lease outlives its TTL by more than that.
  *
@@ -28,14 +32,18 @@ final class ReconnectGrace {
     private long sinceNanos;
     private long untilNanos;
 
-    /** Returns how long a lease may outlive its TTL now. */
-    long observe(int voters, boolean crowdWaits, long nowNanos) {
+    /**
+     * Returns how long a lease may outlive its TTL now.
+     *
+     * @param overdueRenewed whether a lease was renewed after its TTL since the last call
+     */
+    long observe(int voters, boolean crowdWaits, boolean overdueRenewed, long nowNanos) {
         if (voters != reachableVoters) {
             reachableVoters = voters;
             changedNanos = nowNanos;
         }
-        if (crowdWaits) {
-            sinceNanos = active ? sinceNanos : nowNanos;
+        if (crowdWaits || (active && overdueRenewed)) {
+            sinceNanos = active ? sinceNanos : changedNanos;
             long waitedNanos = nowNanos - sinceNanos;
             untilNanos = nowNanos + Math.max(MIN_AFTER_CROWD_NANOS, Math.min(waitedNanos, MAX_AFTER_CROWD_NANOS));
         }

@@ -51,7 +51,7 @@ class ReconnectGraceTest {
     void crowd_ofALostMember_keepsItsLeasesUntilItIsBack() {
         crowded = List.of(cluster);
         cluster.reachableVoters--;
-        assertThat(secondsUntilAnExpiry(50, 1_500)).isEqualTo(30 + 10);
+        assertThat(secondsUntilAnExpiry(50, 1_500)).isEqualTo(30 + 10 + 1);
         assertThat(sync.extender().crowdGracesTotal()).isOne();
     }
 
@@ -59,7 +59,26 @@ class ReconnectGraceTest {
     void crowd_atAFollower_keepsItsLeasesToo() {
         crowded = List.of(follower);
         cluster.reachableVoters--;
-        assertThat(secondsUntilAnExpiry(50, 1_500)).isEqualTo(30 + 10);
+        assertThat(secondsUntilAnExpiry(50, 1_500)).isEqualTo(30 + 10 + 1);
+    }
+
+    @Test
+    void crowd_thatHasPassedTheQueues_keepsItsLeasesWhileItRenewsOverdueOnes() {
+        cluster.reachableVoters--;
+        pass(5);
+        cluster.hasWaitingCrowd = true;
+        pass(2);
+        cluster.hasWaitingCrowd = false;
+
+        assertThat(secondsUntilAnExpiry(50, 1_500)).isEqualTo(30 + 10 + 1);
+        assertThat(sync.extender().crowdGracesTotal()).isOne();
+    }
+
+    private void pass(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            nowNanos += TimeUnit.SECONDS.toNanos(1);
+            sync.onTick(nowNanos);
+        }
     }
 
     @Test
