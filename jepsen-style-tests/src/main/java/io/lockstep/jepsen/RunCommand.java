@@ -75,13 +75,15 @@ final class RunCommand implements Callable<Integer> {
             description = {
                 "The faults to inject, separated by commas: those of \"kv jepsen test\" that need neither root nor"
                         + " namespaces, and those below (default: " + ProgramOptions.DEFAULT_FAULTS
-                        + "; also copies if there are several, and kill-copy with --duration).",
+                        + "; also copies and compact-unseen with several copies, and kill-copy with --duration).",
                 "lost-answer: a write is executed, and its answer never arrives",
                 "lagging-member: the member from which a copy reads falls behind",
                 "no-majority: no member reaches another for 10 s",
                 "kill-copy: a copy is killed just after a write, and started again",
                 "copies: one copy is paused (pause-copy) or cut off (cut-copy) until its leases have expired,"
-                        + " and for at most 70 s"
+                        + " and for at most 70 s",
+                "compact-unseen: a copy with a cache is cut off, the changes that it misses are compacted, and its"
+                        + " watch breaks"
             })
     @Nullable
     String nemesis;

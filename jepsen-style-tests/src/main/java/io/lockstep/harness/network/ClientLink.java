@@ -2,6 +2,7 @@ package io.lockstep.harness.network;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.LeaseKeepAliveRequest;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.node.base.relay.TcpRelay;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,6 +43,7 @@ public final class ClientLink implements AutoCloseable {
     private final StringBuilder sent = new StringBuilder();
 
     private final Set<Connection> connections = new HashSet<>();
+    private final CacheDetector caches = new CacheDetector();
     private Predicate<ExecutedWrite> startsHold = write -> false;
     private boolean holdsAnswers;
     private long sentBytes;
@@ -52,7 +54,7 @@ public final class ClientLink implements AutoCloseable {
         final Socket socket;
         final int member;
         final CallDecoder calls;
-        final MessageDecoder messages = new MessageDecoder(listener);
+        final MessageDecoder messages = new MessageDecoder(ClientLink.this::onMessage);
         boolean hasHeldAnswer;
 
         Connection(Socket socket, int member) {
@@ -132,6 +134,13 @@ public final class ClientLink implements AutoCloseable {
         connection.messages.fromClient(buffer, count);
     }
 
+    private synchronized void onMessage(CallMessage message) {
+        if (message.answer() == null) {
+            caches.onRequest(message.request());
+        }
+        listener.accept(message);
+    }
+
     private synchronized void passAnswer(Connection connection, byte[] buffer, int count) {
         if (connection.calls.awaitsMemberList()) {
             advertiseRelays(buffer, count);
@@ -174,6 +183,10 @@ public final class ClientLink implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
+    public synchronized boolean isCut() {
+        return cut;
+    }
+
     public synchronized void setCut(boolean cut) {
         this.cut = cut;
         notifyAll();
@@ -201,6 +214,11 @@ public final class ClientLink implements AutoCloseable {
     /** Returns the member that got the client's latest read or watch, or else that of its first endpoint. */
     public synchronized int lastReadMember() {
         return lastReadMember;
+    }
+
+    /** Returns a read of the latest range that the client has loaded and then watched, as a cache does. */
+    public synchronized Optional<RangeRequest> cachedRange() {
+        return caches.cachedRange();
     }
 
     public synchronized long sentBytes() {

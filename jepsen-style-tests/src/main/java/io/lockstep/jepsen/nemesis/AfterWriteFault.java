@@ -59,7 +59,7 @@ final class AfterWriteFault implements AimedFault {
         if (hit != null) {
             ProgramCopy copy = hit.copy();
             Duration held = hit.write().numbered() ? HELD_IF_NUMBERED : HELD;
-            Wait.until(kills ? DOWN : held, POLL_MILLIS, () -> !copy.isRunning());
+            Wait.until(leftOf(kills ? DOWN : held), POLL_MILLIS, () -> !copy.isRunning());
         }
         return ProblemList.NONE;
     }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Most copies only wait for a lock, and hitting those shows little. So the fault aims at a holder: the cluster knows
  * the lease of each lock, and a copy's link shows which leases it uses. If the holder has released the lock just before
- * it was hit, the fault is undone and aims again. If no holder is found, the seed chooses the copy.
+ * it was hit, the fault is undone and aims again. If no holder is found, the seed chooses the copy, among
+ * those with a cache if there are any.
  */
 final class CopyFault implements AimedFault {
     /** The longest TTL that a fault waits for. It is the default of the sessions of etcd's Go client. */
@@ -87,7 +88,10 @@ final class CopyFault implements AimedFault {
             before = holders;
             Wait.millis(POLL_MILLIS);
         }
-        Optional<ProgramCopy> any = choose(programs.running());
+        List<ProgramCopy> withCache = programs.running().stream()
+                .filter(copy -> copy.link().cachedRange().isPresent())
+                .toList();
+        Optional<ProgramCopy> any = choose(withCache).or(() -> choose(programs.running()));
         any.ifPresent(this::hit);
         survey();
         return ProblemList.unless(any.filter(ProgramCopy::isRunning).isPresent(), "the copy had ended");
@@ -143,7 +147,8 @@ final class CopyFault implements AimedFault {
 
     @Override
     public ProblemList sustain(long millis) {
-        Wait.until(Duration.ofSeconds(Math.min(ttlSeconds, MAX_TTL_SECONDS)), POLL_MILLIS, this::victimHasEnded);
+        Wait.until(
+                leftOf(Duration.ofSeconds(Math.min(ttlSeconds, MAX_TTL_SECONDS))), POLL_MILLIS, this::victimHasEnded);
         keyExpired = held != null
                 && Wait.until(
                         LATE_EXPIRY,

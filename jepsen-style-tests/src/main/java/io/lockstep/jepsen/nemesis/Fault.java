@@ -12,6 +12,8 @@ import java.util.List;
  * their effect, and return the problems that they found.
  */
 interface Fault {
+    /** Stands for a fault that has nothing to hit. As an inner fault, it is neither injected nor recorded. */
+    Fault NOTHING = of(() -> ProblemList.NONE, () -> ProblemList.NONE);
 
     ProblemList begin() throws IOException;
 

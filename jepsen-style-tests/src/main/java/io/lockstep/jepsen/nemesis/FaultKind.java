@@ -219,7 +219,10 @@ public enum FaultKind {
     LOST_ANSWER(Group.PROGRAM, FaultTarget.NONE, false, AfterWriteFault::loseAnswer),
     LAGGING_MEMBER(Group.PROGRAM, FaultTarget.READ_BY_COPY, false, LongPartitionFault::new),
     NO_MAJORITY(Group.PROGRAM, FaultTarget.ALL, false, LongPartitionFault::new),
-    KILL_COPY(Group.PROGRAM, FaultTarget.NONE, false, AfterWriteFault::killCopy);
+    KILL_COPY(Group.PROGRAM, FaultTarget.NONE, false, AfterWriteFault::killCopy),
+
+    /** This fault happens only at the end of {@link #CUT_COPY}, which a schedule adds for it. */
+    COMPACT_UNSEEN(Group.COMPACT_UNSEEN, FaultTarget.NONE, false, UnseenCompactionFault::ofCutCopy);
 
     /** The value of {@code --max-clock-drift} for clock faults. A clock that runs at a rate of 0.82 is off by 22 %. */
     public static final int DRIFT_PERCENT = 25;
@@ -277,7 +280,9 @@ public enum FaultKind {
         /** Faults of one copy of the user's program, in {@code kv jepsen run}. */
         COPIES,
         /** Faults that no client library can hide from the user's program. */
-        PROGRAM;
+        PROGRAM,
+        /** A compaction of changes that a cache in the user's program has missed. */
+        COMPACT_UNSEEN;
 
         private final List<ClusterFeature> features;
 
@@ -298,7 +303,7 @@ public enum FaultKind {
         }
 
         private boolean needsProgram() {
-            return this == COPIES || this == PROGRAM;
+            return this == COPIES || this == PROGRAM || this == COMPACT_UNSEEN;
         }
 
         /** @throws IllegalArgumentException if no group has this name; the message lists the groups */
@@ -408,7 +413,7 @@ public enum FaultKind {
 
     /** Returns whether the record of this fault names a copy of the user's program, instead of nodes. */
     public boolean namesCopy() {
-        return hitsCopy() || this == LOST_ANSWER;
+        return hitsCopy() || this == LOST_ANSWER || this == COMPACT_UNSEEN;
     }
 
     /** Returns whether only {@code kv jepsen run} can inject this fault. */

@@ -9,7 +9,8 @@ import java.util.List;
  * @param beganNanos when it was in effect
  * @param endedNanos when the nemesis began to undo it
  * @param effective whether both the fault and its undoing were verified
- * @param recoveryMillis the time from its end until every node had acknowledged a write; -1 if that never happened
+ * @param recoveryMillis the time from its end until every node had acknowledged a write; -1 if that never happened.
+ *     An inner fault has the value of the fault around it
  * @param detail what was done, or why the fault was not effective
  * @param outage why the cluster accepted no writes during the fault; empty if it did, or did not have to
  */

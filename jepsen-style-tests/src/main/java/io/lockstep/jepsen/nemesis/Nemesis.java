@@ -10,13 +10,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Injects the faults of a schedule, one after the other, on one thread. No other thread may inject faults meanwhile.
+ * Injects the faults of a schedule on one thread. Steps come one after the other, and the inner faults of a step begin
+ * and end while its own fault lasts. No other thread may inject faults meanwhile.
  */
 public final class Nemesis {
     /**
@@ -47,11 +50,12 @@ public final class Nemesis {
 
     /** Is notified on the nemesis thread just after a fault has begun, and again just before it is undone. */
     public interface EdgeListener {
+        /** @param kind the kind of the step, also at the edges of its inner faults */
         void onEdge(FaultKind kind, long nanos);
     }
 
     /**
-     * @param done receives each fault when it is over, on the nemesis thread
+     * @param done receives each fault when its step is over, on the nemesis thread
      * @param clientWroteSince whether a client has sent a write after this {@link System#nanoTime}, and got it
      *     acknowledged
      */
@@ -78,9 +82,11 @@ public final class Nemesis {
             if (Wait.until(Duration.ofMillis(quietMillis), QUIET_POLL_MILLIS, clientsEnded)) {
                 return;
             }
-            FaultRecord fault = carryOut(step, listener);
-            done.accept(fault);
-            if (fault.recoveryMillis() < 0 || !fault.outage().isEmpty()) {
+            List<FaultRecord> faults = carryOut(step, clientsEnded, nanos -> listener.onEdge(step.kind(), nanos));
+            faults.forEach(done);
+            if (faults.stream()
+                    .anyMatch(fault ->
+                            fault.recoveryMillis() < 0 || !fault.outage().isEmpty())) {
                 return;
             }
         }
@@ -115,48 +121,40 @@ public final class Nemesis {
         return problems.messages();
     }
 
-    private FaultRecord carryOut(FaultSchedule.Step step, EdgeListener listener) {
-        List<Integer> nodes;
-        Fault fault;
-        long began = System.nanoTime();
-        try {
-            nodes = step.kind().target().nodes(cluster, step.pick());
-            fault = step.kind().on(cluster, nodes, step.pick());
-        } catch (RuntimeException e) {
-            String detail = String.valueOf(e.getMessage());
-            return new FaultRecord(step.kind(), List.of(), began, began, awaitRecovery(began), false, detail, "");
+    /** Returns the record of the step's fault, and then those of its inner faults. */
+    private List<FaultRecord> carryOut(FaultSchedule.Step step, BooleanSupplier clientsEnded, LongConsumer onEdge) {
+        Injection outer = new Injection(cluster, step, onEdge);
+        outer.begin();
+        // The compaction is created now, to learn what the copy has seen. It comes last, when the copy has missed most.
+        Map<Boolean, List<Injection>> comesLast = step.inner().stream()
+                .map(inner -> new Injection(cluster, inner, onEdge))
+                .filter(Injection::isApplicable)
+                .collect(Collectors.partitioningBy(inner -> inner.kind() == FaultKind.COMPACT_UNSEEN));
+        List<Injection> injected = new ArrayList<>(List.of(outer));
+        injected.addAll(injectInTurn(comesLast.getOrDefault(false, List.of()), clientsEnded));
+        if (outer.sustain() && !hasAwaitedClient) {
+            awaitClientWrite(outer.beganNanos());
         }
-        ProblemList problems = Fault.attempt(fault::begin);
-        if (!step.kind().group().isOfSites()) {
-            began = System.nanoTime(); // a site fault takes effect before begin() returns
+        injected.addAll(injectInTurn(comesLast.getOrDefault(true, List.of()), clientsEnded));
+        outer.end();
+        promotions.addAll(outer.fault().promotions());
+        restores.addAll(outer.fault().restores());
+        progress.addAll(outer.fault().progress());
+        // Waiting for the recovery from an inner fault any earlier would prolong the outer one.
+        long recoveryMillis = awaitRecovery(outer.endedNanos());
+        return injected.stream().map(each -> each.record(recoveryMillis)).toList();
+    }
+
+    /** Returns the faults that had their turn before the clients ended. */
+    private static List<Injection> injectInTurn(List<Injection> faults, BooleanSupplier clientsEnded) {
+        int done = 0;
+        while (done < faults.size() && !clientsEnded.getAsBoolean()) {
+            Injection fault = faults.get(done++);
+            fault.begin();
+            fault.sustain();
+            fault.end();
         }
-        if (problems.isEmpty() && fault instanceof AimedFault aimed) {
-            began = aimed.hitNanos();
-        }
-        listener.onEdge(step.kind(), began);
-        problems = problems.and(Fault.attempt(() -> fault.sustain(step.lastingMillis())));
-        ProblemList outage = step.kind().leavesQuorum()
-                ? cluster.health().awaitWritesOfMajority(RECOVERY, step.kind().writeTimeout())
-                : ProblemList.NONE;
-        if (outage.isEmpty() && step.kind().leavesQuorum() && !hasAwaitedClient) {
-            awaitClientWrite(began);
-        }
-        long ended = System.nanoTime();
-        listener.onEdge(step.kind(), ended);
-        // Undo the fault even after a failed begin(), which may have done half of it.
-        problems = problems.and(Fault.attempt(fault::end));
-        promotions.addAll(fault.promotions());
-        restores.addAll(fault.restores());
-        progress.addAll(fault.progress());
-        boolean effective = problems.isEmpty();
-        String names = names(nodes);
-        if (effective && fault instanceof AimedFault aimed) {
-            nodes = aimed.copies();
-            names = "copy " + nodes.get(0);
-        }
-        String detail = effective ? names + fault.detail() : problems.describe();
-        return new FaultRecord(
-                step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage.describe());
+        return faults.subList(0, done);
     }
 
     /**

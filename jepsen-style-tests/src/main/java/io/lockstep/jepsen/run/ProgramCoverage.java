@@ -44,13 +44,20 @@ record ProgramCoverage(ProgramOptions options, List<FaultRecord> faults, long ex
                     .filter(fault -> fault.kind() == missing)
                     .map(FaultRecord::detail)
                     .findFirst()
-                    .orElse((options.isService() ? "raise --duration" : "let the program work longer")
-                            + ", or select with -n");
+                    .orElseGet(() -> adviceWithoutTurn(missing));
         }
         if (!planned.equals(ProgramOptions.defaultFaults(options.copies() > 1, options.isService()))) {
             return "add to -n";
         }
         return (missing == FaultKind.KILL_COPY ? "add --duration 90 for a service" : "add --copies 3")
                 + ", or select with -n";
+    }
+
+    private String adviceWithoutTurn(FaultKind missing) {
+        if (missing == FaultKind.COMPACT_UNSEEN
+                && faults.stream().anyMatch(fault -> fault.kind() == FaultKind.CUT_COPY && fault.effective())) {
+            return "it needs a copy that is cut off while it watches keys that it has loaded";
+        }
+        return (options.isService() ? "raise --duration" : "let the program work longer") + ", or select with -n";
     }
 }

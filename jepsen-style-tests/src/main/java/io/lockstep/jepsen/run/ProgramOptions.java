@@ -32,9 +32,10 @@ public record ProgramOptions(
         this(test, command, copies, check, Duration.ZERO);
     }
 
-    /** Only a service can be expected to survive a second start. */
+    /** A copy can fall behind only if others continue, and only a service can be expected to survive a second start. */
     public static List<FaultKind> defaultFaults(boolean severalCopies, boolean service) {
-        return FaultKind.parse(DEFAULT_FAULTS + (severalCopies ? ",copies" : "") + (service ? ",kill-copy" : ""));
+        return FaultKind.parse(
+                DEFAULT_FAULTS + (severalCopies ? ",copies,compact-unseen" : "") + (service ? ",kill-copy" : ""));
     }
 
     boolean isService() {

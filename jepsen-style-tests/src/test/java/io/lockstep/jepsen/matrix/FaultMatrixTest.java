@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 @Tag("tools")
 final class FaultMatrixTest {
-    private static final Set<Group> ALL = EnumSet.complementOf(EnumSet.of(Group.COPIES, Group.PROGRAM));
+    private static final Set<Group> ALL =
+            EnumSet.complementOf(EnumSet.of(Group.COPIES, Group.PROGRAM, Group.COMPACT_UNSEEN));
 
     @Test
     void soak_firstHalfHour_hasEveryWorkloadAndEveryGroup() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.harness.process.ThreadPerTaskExecutor;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.proto.text.ShellQuoting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,10 @@ final class ClassicMistakesTest {
         "seats.sh, 1, 0",
         "transfers.sh, 1, 40",
         "watcher.sh, 1, 0",
-        "queue.sh, 1, 40"
+        "queue.sh, 1, 40",
+        "cache.sh, 2, 0",
+        "unlock.sh, 2, 0",
+        "registry.sh, 2, 40"
     })
     void mistake_underTheDefaultFaults_isFoundAndItsCorrectionPasses(String file, int copies, int seconds) {
         String faults = FaultKind.format(ProgramOptions.defaultFaults(copies > 1, seconds > 0));
@@ -52,9 +56,30 @@ final class ClassicMistakesTest {
         assertOnlyNaiveFails(ProgramRunTest.options(folder, faults, 300, 3), file, copies, seconds);
     }
 
+    /** This watcher needs every change, so it could not survive a compaction. */
+    @Test
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
+    void watcher_withoutACache_keepsItsHistory() {
+        String program = program("watcher.sh");
+
+        RunResult run = ProgramRunTest.run(new ProgramOptions(
+                ProgramRunTest.options(folder, "compact-unseen", 300, 1),
+                List.of("sh", "-c", program + " fixed 80"),
+                2,
+                program + " check"));
+
+        assertThat(run.verdict()).as(TextReport.conclusion(run)).isEqualTo(Verdict.VALID);
+        assertThat(run.faults()).map(FaultRecord::kind).containsOnly(FaultKind.CUT_COPY);
+    }
+
+    private static String program(String file) {
+        return "exec env " + ShellQuoting.of(ProgramRunTest.pathWithEtcdctl()) + " bash " + ProgramRunTest.EXAMPLES
+                + "mistakes/" + file;
+    }
+
     private static void assertOnlyNaiveFails(TestOptions test, String file, int copies, int seconds) {
-        String program = "exec env " + ShellQuoting.of(ProgramRunTest.pathWithEtcdctl()) + " bash "
-                + ProgramRunTest.EXAMPLES + "mistakes/" + file;
+        String program = program(file);
         List<CompletableFuture<RunResult>> runs = Stream.of(" naive", " fixed")
                 .map(version -> new ProgramOptions(
                         test,

@@ -127,12 +127,15 @@ final class ProgramReportTest {
                         "answers lost after a write: 2; leases expired: 3",
                         "not tried: lagging-member,partition,kill-leader (let the program work longer, or select with -n)",
                         "not tried: no-majority (the reason)",
-                        "not tried: copies (add --copies 3, or select with -n)",
+                        "not tried: copies,compact-unseen (add --copies 3, or select with -n)",
                         "not tried: kill-copy (add --duration 90 for a service, or select with -n)");
         assertThat(coverage("pause-copy", List.of(PAUSE)).lines())
                 .last()
                 .asString()
-                .endsWith("cut-copy,kill-copy (add to -n)");
+                .endsWith("cut-copy,compact-unseen,kill-copy (add to -n)");
+        FaultRecord cut = new FaultRecord(FaultKind.CUT_COPY, List.of(1), 1, 2, 0, true, "copy 1", "");
+        assertThat(coverage("compact-unseen", List.of(cut)).lines())
+                .anyMatch(line -> line.startsWith("not tried: compact-unseen (it needs a copy that is cut off"));
     }
 
     @ParameterizedTest

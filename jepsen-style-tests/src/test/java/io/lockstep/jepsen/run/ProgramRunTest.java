@@ -166,7 +166,7 @@ final class ProgramRunTest {
         String program = runner.stream().map(ShellQuoting::of).collect(Collectors.joining(" ")) + " " + EXAMPLES + file;
 
         RunResult runResult = run(new ProgramOptions(
-                options(folder, ProgramOptions.DEFAULT_FAULTS + ",copies", 300, 3),
+                options(folder, FaultKind.format(ProgramOptions.defaultFaults(true, false)), 300, 3),
                 List.of("sh", "-c", program + " " + version),
                 3,
                 program + " check"));
