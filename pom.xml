@@ -22,6 +22,7 @@
     <module>kvnode</module>
     <module>kvnode/s3</module>
     <module>kvnode/testing</module>
+    <module>kvnode/isolated</module>
     <module>kvclient</module>
     <module>kvclient/examples</module>
     <module>kvclient/shaded</module>
@@ -428,6 +429,16 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
           <version>3.21.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <version>2.7.1</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>

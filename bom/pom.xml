@@ -65,6 +65,11 @@
       </dependency>
       <dependency>
         <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-isolated</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
         <artifactId>lockstep-kvclient</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -107,6 +107,11 @@
     </dependency>
     <!-- Compares the public classes with those of the releases. Only this module sees all of them. -->
     <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-isolated</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>
       <version>${japicmp.version}</version>

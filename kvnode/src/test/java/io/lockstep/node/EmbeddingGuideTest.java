@@ -52,7 +52,8 @@ class EmbeddingGuideTest {
         String code = sources("kvnode/src/test")
                 + sources("kvclient/src/test")
                 + sources(".ci/application")
-                + sources(".ci/client");
+                + sources(".ci/client")
+                + sources("kvnode/isolated/samples");
         List<String> missing = new ArrayList<>();
         int blocks = 0;
         Matcher block = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)

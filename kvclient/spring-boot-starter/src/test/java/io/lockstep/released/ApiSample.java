@@ -40,6 +40,7 @@ final class ApiSample {
             "io/lockstep/client/jackson3",
             "io/lockstep/client/micrometer",
             "io/lockstep/client/opentelemetry",
+            "io/lockstep/isolated",
             "io/lockstep/node",
             "io/lockstep/node/config",
             "io/lockstep/node/embedded",

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of an {@link EmbeddedCluster}. Not thread safe. */
@@ -30,6 +31,8 @@ public final class EmbeddedClusterBuilder {
     private Upkeep upkeep = Upkeep.DEFAULT;
     private AuthSettings auth = AuthSettings.DEFAULT;
     private SiteAccess site = SiteAccess.NONE;
+    private @Nullable Path temporaryParent;
+    private UnaryOperator<NodeConfig> adjustment = UnaryOperator.identity();
 
     EmbeddedClusterBuilder(int nodes) {
         if (nodes < 1 || nodes > MAX_NODES || nodes % 2 == 0) {
@@ -81,6 +84,18 @@ public final class EmbeddedClusterBuilder {
         return this;
     }
 
+    /** For {@code lockstep-isolated}: sets the folder in which a temporary directory is created. */
+    EmbeddedClusterBuilder temporaryParent(Path folder) {
+        this.temporaryParent = folder;
+        return this;
+    }
+
+    /** For {@code lockstep-isolated}: sets a function that gives each node its final configuration. */
+    EmbeddedClusterBuilder adjustment(UnaryOperator<NodeConfig> adjustment) {
+        this.adjustment = adjustment;
+        return this;
+    }
+
     /**
      * Starts all nodes in parallel, and blocks until every node answers.
      *
@@ -108,7 +123,13 @@ public final class EmbeddedClusterBuilder {
     private EmbeddedCluster startIn(Path place, boolean temporary) {
         long begunNanos = System.nanoTime();
         StoredClusterPorts storedPorts = StoredClusterPorts.in(place, nodes);
-        List<RestartableNode> members = members(place, storedPorts);
+        List<RestartableNode> members;
+        try {
+            members = members(place, storedPorts);
+        } catch (RuntimeException wrongSetting) {
+            storedPorts.ports().forEach(TestPortAllocator::release);
+            throw wrongSetting;
+        }
         try {
             RestartableNode.all(members, RestartableNode::start);
             return new EmbeddedCluster(place, temporary, storedPorts, members, begunNanos);
@@ -130,24 +151,25 @@ public final class EmbeddedClusterBuilder {
         List<RestartableNode> members = new ArrayList<>();
         for (int node = 0; node < nodes; node++) {
             String name = StoredClusterPorts.name(node);
-            members.add(new RestartableNode(
-                    node,
-                    NodeConfig.embedded(place.resolve(name))
-                            .memberOf(name, storedPorts.peerUrls(), storedPorts.token())
-                            .clientUrls(storedPorts.clientUrl(node))
-                            .timing(heartbeatInterval, electionTimeout)
-                            .limits(limits)
-                            .upkeep(upkeep)
-                            .auth(auth)
-                            .site(site)
-                            .build()));
+            NodeConfig config = NodeConfig.embedded(place.resolve(name))
+                    .memberOf(name, storedPorts.peerUrls(), storedPorts.token())
+                    .clientUrls(storedPorts.clientUrl(node))
+                    .timing(heartbeatInterval, electionTimeout)
+                    .limits(limits)
+                    .upkeep(upkeep)
+                    .auth(auth)
+                    .site(site)
+                    .build();
+            members.add(new RestartableNode(node, adjustment.apply(config)));
         }
         return members;
     }
 
-    private static Path newDirectory() {
+    private Path newDirectory() {
         try {
-            return Files.createTempDirectory("lockstep-cluster-");
+            return temporaryParent == null
+                    ? Files.createTempDirectory("lockstep-cluster-")
+                    : Files.createTempDirectory(temporaryParent, "cluster-");
         } catch (IOException e) {
             throw new UncheckedIOException("no temporary directory for the cluster: " + e, e);
         }

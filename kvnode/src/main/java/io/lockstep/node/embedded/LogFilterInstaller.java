@@ -1,5 +1,6 @@
 package io.lockstep.node.embedded;
 
+import io.netty.handler.ssl.SslClosedEngineException;
 import java.util.logging.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,6 +12,8 @@ final class LogFilterInstaller {
     /** Held strongly, because {@code java.util.logging} discards an unreferenced logger together with its filter. */
     private static final Logger GRPC_SERVER = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 
+    private static final Logger GRPC_CONNECTIONS = Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
+
     private LogFilterInstaller() {}
 
     /**
@@ -20,6 +23,10 @@ final class LogFilterInstaller {
         if (GRPC_SERVER.getFilter() == null) {
             // This warning only means that the other side has disconnected.
             GRPC_SERVER.setFilter(line -> !"Stream Error".equals(line.getMessage()));
+        }
+        if (GRPC_CONNECTIONS.getFilter() == null) {
+            // A node that is killed can't write the last frames of its TLS connections.
+            GRPC_CONNECTIONS.setFilter(line -> !(line.getThrown() instanceof SslClosedEngineException));
         }
         // Logback is optional, so its classes must not be loaded unless it is in use.
         if (LoggerFactory.getILoggerFactory().getClass().getName().equals("ch.qos.logback.classic.LoggerContext")) {

@@ -20,26 +20,29 @@ final class PausableTcpProxy {
     private static final int CHUNK_BYTES = 16 * 1024;
 
     private final PausableGate gate = new PausableGate();
-    private final String host;
+    private final String schemeAndHost;
     private final TcpRelay relay;
 
-    private PausableTcpProxy(InetSocketAddress node) throws IOException {
-        host = node.getHostString();
+    private PausableTcpProxy(URI url) throws IOException {
+        InetSocketAddress node = new InetSocketAddress(url.getHost(), url.getPort());
+        schemeAndHost = url.getScheme() + "://" + url.getHost();
         relay = new TcpRelay(
-                new InetSocketAddress(InetAddress.getByName(host), 0), node, client -> gates(), MAX_CONNECTIONS);
+                new InetSocketAddress(InetAddress.getByName(url.getHost()), 0),
+                node,
+                client -> gates(),
+                MAX_CONNECTIONS);
     }
 
     static PausableTcpProxy to(String clientUrl) {
-        URI node = URI.create(clientUrl);
         try {
-            return new PausableTcpProxy(new InetSocketAddress(node.getHost(), node.getPort()));
+            return new PausableTcpProxy(URI.create(clientUrl));
         } catch (IOException e) {
             throw new UncheckedIOException("no port can be opened for a link to " + clientUrl + ": " + e, e);
         }
     }
 
     String url() {
-        return "http://" + host + ":" + relay.port();
+        return schemeAndHost + ":" + relay.port();
     }
 
     void cut() {

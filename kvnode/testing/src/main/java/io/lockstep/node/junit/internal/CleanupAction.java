@@ -1,4 +1,4 @@
-package io.lockstep.node.junit;
+package io.lockstep.node.junit.internal;
 
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;

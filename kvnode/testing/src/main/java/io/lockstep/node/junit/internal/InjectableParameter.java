@@ -1,33 +1,30 @@
-package io.lockstep.node.junit;
+package io.lockstep.node.junit.internal;
 
-import io.grpc.Channel;
-import io.lockstep.node.embedded.EmbeddedCluster;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** The kinds of parameter that the extension can inject into a test, recognised by their types. */
 enum InjectableParameter {
-    CLUSTER,
-    CHANNEL,
+    PART_OF_CLUSTER,
     ENDPOINT_ARRAY,
     ENDPOINT_LIST,
     CLIENT,
     NODE_CLIENTS;
 
-    static Optional<InjectableParameter> of(Parameter parameter) {
-        return Stream.of(values()).filter(each -> each.fits(parameter)).findFirst();
+    static Optional<InjectableParameter> of(Parameter parameter, ClusterKind<?, ?> kind) {
+        return Stream.of(values()).filter(each -> each.fits(parameter, kind)).findFirst();
     }
 
-    private boolean fits(Parameter parameter) {
+    private boolean fits(Parameter parameter, ClusterKind<?, ?> kind) {
         Class<?> type = parameter.getType();
         return switch (this) {
-            case CLUSTER -> type == EmbeddedCluster.class;
-            case CHANNEL -> type == Channel.class;
+            case PART_OF_CLUSTER -> kind.parts().containsKey(type);
             case ENDPOINT_ARRAY -> type == String[].class;
             case ENDPOINT_LIST -> type == List.class && elementOf(parameter) == String.class;
             case CLIENT -> ReflectiveClientFactory.isClient(type);
@@ -35,17 +32,17 @@ enum InjectableParameter {
         };
     }
 
-    Object from(EmbeddedCluster cluster, Parameter parameter, ExtensionContext context) {
+    <C> Object from(ClusterKind<C, ?> kind, C cluster, Parameter parameter, ExtensionContext context) {
+        ReflectiveClientFactory clients = new ReflectiveClientFactory(kind.clientTlsFiles(cluster), context);
         return switch (this) {
-            case CLUSTER -> cluster;
-            case CHANNEL -> cluster.channel(0);
-            case ENDPOINT_ARRAY -> cluster.endpoints().toArray(String[]::new);
-            case ENDPOINT_LIST -> cluster.endpoints();
-            case CLIENT -> ReflectiveClientFactory.open(parameter.getType(), cluster.endpoints(), context);
+            case PART_OF_CLUSTER ->
+                Objects.requireNonNull(kind.parts().get(parameter.getType())).apply(cluster);
+            case ENDPOINT_ARRAY -> kind.endpoints(cluster).toArray(String[]::new);
+            case ENDPOINT_LIST -> kind.endpoints(cluster);
+            case CLIENT -> clients.open(parameter.getType(), kind.endpoints(cluster));
             case NODE_CLIENTS ->
-                cluster.endpoints().stream()
-                        .map(node ->
-                                ReflectiveClientFactory.open((Class<?>) elementOf(parameter), List.of(node), context))
+                kind.endpoints(cluster).stream()
+                        .map(node -> clients.open((Class<?>) elementOf(parameter), List.of(node)))
                         .toList();
         };
     }

@@ -1,4 +1,4 @@
-package io.lockstep.node.junit;
+package io.lockstep.node.junit.internal;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;

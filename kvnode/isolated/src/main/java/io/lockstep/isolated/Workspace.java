@@ -1,0 +1,85 @@
+package io.lockstep.isolated;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/**
+ * A JVM's private temporary folder, which holds the server's jars, the certificates and the data of temporary clusters.
+ * It is deleted when the JVM exits. A JVM that is killed leaves it behind, and the next JVM of the same user deletes it.
+ *
+ * <p>The owner holds a lock on a file in the folder, which the operating system releases when the process ends. The
+ * file gets its name only once it is locked, so a new folder never looks abandoned.
+ */
+final class Workspace {
+    private static final String PREFIX = "lockstep-isolated-";
+    private static final String LOCK = "lock";
+
+    private Workspace() {}
+
+    static Path create(Path temporary) throws IOException {
+        // The start time tells this process from earlier ones with the same id, as in a container.
+        ProcessHandle process = ProcessHandle.current();
+        String own = PREFIX + process.pid() + "-"
+                + process.info().startInstant().map(Instant::toEpochMilli).orElse(0L) + "-";
+        Path folder = Files.createTempDirectory(Files.createDirectories(temporary), own)
+                .toAbsolutePath();
+        FileChannel lock = FileChannel.open(folder.resolve("new"), CREATE_NEW, WRITE);
+        // The hook also keeps the channel reachable, and so the lock held.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> release(folder, lock), "lockstep-isolated-cleanup"));
+        lock.lock();
+        Files.move(folder.resolve("new"), folder.resolve(LOCK));
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(temporary, PREFIX + "*")) {
+            for (Path other : folders) {
+                // Another class loader of this process may have a folder too. Closing its file would release its lock.
+                if (!other.getFileName().toString().startsWith(own)) {
+                    deleteIfAbandoned(other, folder);
+                }
+            }
+        }
+        return folder;
+    }
+
+    private static void deleteIfAbandoned(Path other, Path own) {
+        try {
+            if (Files.isDirectory(other, NOFOLLOW_LINKS)
+                    && Files.getOwner(other, NOFOLLOW_LINKS).equals(Files.getOwner(own))) {
+                try (FileChannel lock = FileChannel.open(other.resolve(LOCK), WRITE, NOFOLLOW_LINKS)) {
+                    if (lock.tryLock() != null) {
+                        release(other, lock);
+                    }
+                }
+            }
+        } catch (IOException | OverlappingFileLockException e) {
+            // Another JVM is creating or deleting that folder right now.
+        }
+    }
+
+    /** Deletes the lock file last, so that a later JVM tries again if something remains. */
+    private static void release(Path folder, FileChannel lock) {
+        Path lockFile = folder.resolve(LOCK);
+        try (lock;
+                Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                if (!file.equals(lockFile) && !file.equals(folder)) {
+                    Files.deleteIfExists(file);
+                }
+            }
+            Files.deleteIfExists(lockFile);
+            Files.delete(folder);
+        } catch (IOException | UncheckedIOException e) {
+            // A cluster that was never closed still writes files, or Windows does not delete the open jars.
+        }
+    }
+}
