@@ -84,9 +84,8 @@ class IsolationTest {
 
     @Test
     void call_thatFails_restoresTheContextClassLoader() {
-        ClassLoader before = Thread.currentThread().getContextClassLoader();
         assertThatThrownBy(() -> IsolatedCluster.start(2)).hasMessage("a cluster of 2 nodes: it must be 1, 3 or 5");
-        assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(before);
+        assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(IsolationTest.class.getClassLoader());
     }
 
     @Test
