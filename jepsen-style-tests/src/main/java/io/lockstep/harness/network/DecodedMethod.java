@@ -12,12 +12,16 @@ import io.lockstep.proto.write.WritesGrpc;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The message types of a method that works on keys or leases. Other methods, such as a log-in, are never decoded. */
 record DecodedMethod(Message request, Message answer) {
-    /** By the last part of the path in lower case. The gateway leaves out the word "lease". */
+    private static final Pattern GATEWAY_PATH =
+            Pattern.compile("/v3(beta)?/(watch|(kv|lease|lock|election|writes)/.*)");
+
+    /** By the path in gRPC, and by the last part of the gateway's path. */
     private static final Map<String, DecodedMethod> BY_NAME = Stream.of(
                     KVGrpc.getServiceDescriptor(),
                     WatchGrpc.getServiceDescriptor(),
@@ -26,7 +30,9 @@ record DecodedMethod(Message request, Message answer) {
                     ElectionGrpc.getServiceDescriptor(),
                     WritesGrpc.getServiceDescriptor())
             .flatMap(service -> service.getMethods().stream())
-            .collect(Collectors.toUnmodifiableMap(method -> name(method.getFullMethodName()), DecodedMethod::of));
+            .flatMap(method -> Stream.of("/" + method.getFullMethodName(), name(method.getFullMethodName()))
+                    .map(name -> Map.entry(name, of(method))))
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
     private static DecodedMethod of(MethodDescriptor<?, ?> method) {
         return new DecodedMethod(
@@ -36,10 +42,10 @@ record DecodedMethod(Message request, Message answer) {
 
     /** Finds a method by its path in gRPC or in the JSON gateway. */
     static Optional<DecodedMethod> at(String path) {
-        boolean decoded = !path.contains("/auth/") && !path.contains("/cluster/");
-        return decoded ? Optional.ofNullable(BY_NAME.get(name(path))) : Optional.empty();
+        return Optional.ofNullable(BY_NAME.get(GATEWAY_PATH.matcher(path).matches() ? name(path) : path));
     }
 
+    /** The gateway writes names in lower case, and leaves out the word "lease". */
     private static String name(String path) {
         return path.substring(path.lastIndexOf('/') + 1)
                 .toLowerCase(Locale.ROOT)

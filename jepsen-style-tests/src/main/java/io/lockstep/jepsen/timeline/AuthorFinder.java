@@ -31,7 +31,7 @@ final class AuthorFinder {
 
     /**
      * @param answered whether the copy has learnt the outcome
-     * @param proven whether an answer has confirmed that the call changed a key
+     * @param proven whether an answer names the change's revision
      */
     record Author(int copy, boolean answered, boolean proven) {}
 
@@ -82,13 +82,16 @@ final class AuthorFinder {
                 .filter(write -> write.seconds() <= change.seconds())
                 .filter(write -> (change.deleted() ? write.deletions() : write.puts())
                         .stream().anyMatch(keys -> keys.contains(change.key())))
-                .forEach(write -> byCopy.putIfAbsent(write.call().copy(), author(write.call())));
+                .forEach(write -> byCopy.putIfAbsent(write.call().copy(), author(write.call(), change)));
         return List.copyOf(byCopy.values());
     }
 
-    private Author author(Call call) {
+    private Author author(Call call, Change change) {
         WriteAnswered answer = answers.get(call);
-        return new Author(call.copy(), answer != null && answer.delivered(), answer != null);
+        return new Author(
+                call.copy(),
+                answer != null && answer.delivered(),
+                answer != null && answer.revisions().contains(change.revision()));
     }
 
     /** Returns the copy that had asked to revoke this lease by then. An undecoded request has the lease 0. */

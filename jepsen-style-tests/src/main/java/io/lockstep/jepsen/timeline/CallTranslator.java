@@ -143,7 +143,13 @@ public final class CallTranslator {
 
     private void writeAnswered(Message request, Message answer, boolean delivered) {
         List<Long> revisions = new ArrayList<>();
-        if (answer instanceof BatchResponse batch) {
+        boolean mayChangeNothing = answer instanceof TxnResponse
+                || answer instanceof DeleteRangeResponse
+                || answer instanceof BatchResponse
+                || answer instanceof AddResponse;
+        if (mayChangeNothing && answer.getSerializedSize() == 0) {
+            revisions.add(0L); // The answer was not decoded.
+        } else if (answer instanceof BatchResponse batch) {
             for (WriteResult result : batch.getResultsList()) {
                 if (changesKeys(result)) {
                     revisions.add(result.getRevision());
@@ -161,11 +167,7 @@ public final class CallTranslator {
         } else if (changesKeys(answer)) {
             revisions.add(revision(answer));
         }
-        if (!revisions.isEmpty()
-                || answer instanceof TxnResponse
-                || answer instanceof DeleteRangeResponse
-                || answer instanceof BatchResponse
-                || answer instanceof AddResponse) {
+        if (mayChangeNothing || !revisions.isEmpty()) {
             observations.add(new WriteAnswered(seconds, call, List.copyOf(revisions), delivered));
         }
     }
@@ -178,7 +180,7 @@ public final class CallTranslator {
             return add.getAdded();
         }
         if (answer instanceof TxnResponse || answer instanceof ResponseOp || answer instanceof WriteResult) {
-            return answer.getSerializedSize() == 0 || parts(answer).stream().anyMatch(CallTranslator::changesKeys);
+            return parts(answer).stream().anyMatch(CallTranslator::changesKeys);
         }
         return answer instanceof PutResponse
                 || answer instanceof UnlockResponse

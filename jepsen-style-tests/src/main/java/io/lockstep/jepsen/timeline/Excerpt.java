@@ -26,6 +26,9 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
     private static final int MAX_PRINTED_CHARS = 2 * LINE_CHARS - 1;
     private static final double SECONDS_BEFORE = 15;
     private static final double SECONDS_AFTER = 8;
+    /** A fault may note its beginning just after its first effect. */
+    private static final double SAME_TIME_SECONDS = 0.5;
+
     private static final int MAX_CANDIDATES = 2000;
     private static final int MAX_FAULTS = 3;
     private static final int MAX_EQUAL_ROWS = 2;
@@ -41,12 +44,7 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
         Set<Entry> rows = new LinkedHashSet<>(List.of(chosen.alone()));
         rows.addAll(chosen.related());
         List<Entry> core = List.copyOf(rows);
-        faults.stream()
-                .filter(fault -> fault.begin().seconds() <= chosen.seconds())
-                .filter(fault -> distance(fault, core) <= SECONDS_BEFORE)
-                .sorted(Comparator.comparingDouble(fault -> distance(fault, core)))
-                .limit(MAX_FAULTS)
-                .forEach(fault -> rows.addAll(List.of(fault.begin(), fault.end())));
+        concurrent(faults, core).forEach(fault -> rows.addAll(List.of(fault.begin(), fault.end())));
         entries.stream()
                 .filter(entry ->
                         entry.source().equals(failure.name()) && !entry.text().isBlank())
@@ -61,6 +59,20 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
                         .sorted(Comparator.comparingDouble(Entry::seconds).thenComparingInt(row -> order(entries, row)))
                         .map(Excerpt::shortened)
                         .toList());
+    }
+
+    /** Returns the closest faults that overlap the core's rows, or else the last one shortly before them. */
+    private static List<Fault> concurrent(List<Fault> faults, List<Entry> core) {
+        double from = core.stream().mapToDouble(Entry::seconds).min().orElseThrow();
+        List<Fault> recent = faults.stream()
+                .filter(fault -> fault.begin().seconds() <= core.get(0).seconds() + SAME_TIME_SECONDS)
+                .filter(fault -> distance(fault, core) <= SECONDS_BEFORE)
+                .sorted(Comparator.comparingDouble(fault -> distance(fault, core)))
+                .limit(MAX_FAULTS)
+                .toList();
+        List<Fault> overlapping =
+                recent.stream().filter(fault -> fault.end().seconds() >= from).toList();
+        return overlapping.isEmpty() ? recent.stream().limit(1).toList() : overlapping;
     }
 
     /** Lines that were read at once have the same time. */

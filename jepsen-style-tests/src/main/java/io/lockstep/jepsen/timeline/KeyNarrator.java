@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,13 +27,16 @@ final class KeyNarrator {
     /** A read may rightly miss a change that was made while it was in flight. */
     private static final double STALE_AFTER_SECONDS = 1;
 
+    /** Beyond this many reads that no write has followed, the oldest is forgotten. */
+    private static final int MAX_READS = 1000;
+
     private static final String UNKNOWN = "a client";
 
     private final AuthorFinder authors;
     private final Map<String, Double> endSeconds;
     private final Map<String, Double> lastLeasedPutSeconds = new HashMap<>();
     private final Map<Bytes, NavigableMap<Long, Version>> versions = new HashMap<>();
-    private final Map<CopyAndKey, LastRead> lastReads = new HashMap<>();
+    private final Map<CopyAndKey, LastRead> lastReads = new LinkedHashMap<>();
     private final Map<String, Entry> lastExpiries = new HashMap<>();
     private final Set<Long> expiredLeases = new HashSet<>();
 
@@ -154,7 +158,7 @@ final class KeyNarrator {
         return entry.with(", which " + before.author() + " held", Weight.HARMFUL, related);
     }
 
-    /** @param maybeDeleted whether a call without an answer may have deleted the key */
+    /** @param maybeDeleted whether a call with an unknown revision may have deleted the key */
     private Entry endOfLease(Change change, Version before, boolean maybeDeleted) {
         String holder = before.author();
         String key = change.key().quoted();
@@ -164,8 +168,8 @@ final class KeyNarrator {
             String lease = revoker.get().equals(holder) ? "its lease" : "the lease of " + holder;
             return entry(change, revoker.get(), revoker.get() + " revoked " + lease + ", which deleted " + key);
         }
-        if (maybeDeleted) {
-            return entry(change, holder, key + " of " + holder + " was deleted, by an unanswered call or by an expiry");
+        if (maybeDeleted || holder.equals(UNKNOWN)) {
+            return entry(change, holder, key + " of " + holder + " was deleted, either by a call or by an expiry");
         }
         expiredLeases.add(before.change().lease());
         double ranOn = endSeconds.getOrDefault(holder, Double.NaN) - change.seconds();
@@ -186,9 +190,7 @@ final class KeyNarrator {
         Entry entry = Entry.ofStore(
                 read.seconds(), copy, copy + " read " + read.keys().quoted(), List.of(key));
         if (!read.keys().isOneKey() || read.revision() == 0) {
-            lastReads
-                    .keySet()
-                    .removeIf(last -> last.copy().equals(copy) && read.keys().contains(last.key()));
+            forgetReads(read.copy(), read.keys());
             return entry;
         }
         Version seen = versionAt(key, read.revision());
@@ -202,7 +204,16 @@ final class KeyNarrator {
             entry = ifStale(entry, missed.getValue());
         }
         lastReads.put(new CopyAndKey(copy, key), new LastRead(read.revision(), entry));
+        if (lastReads.size() > MAX_READS) {
+            lastReads.remove(lastReads.keySet().iterator().next());
+        }
         return entry;
+    }
+
+    /** The copy may have learnt newer values of these keys, as from a watch. */
+    void forgetReads(int copy, KeyRange keys) {
+        String name = Entry.nameOf(copy);
+        lastReads.keySet().removeIf(last -> last.copy().equals(name) && keys.contains(last.key()));
     }
 
     private static Entry ifStale(Entry read, Version missed) {

@@ -11,7 +11,11 @@ public sealed interface Observation {
 
     /** A put or a deletion in the store. It does not say who made it. */
     record Change(double seconds, long revision, Bytes key, Bytes value, long lease, boolean deleted)
-            implements Observation {}
+            implements Observation {
+        Change noLaterThan(double bound) {
+            return new Change(Math.min(seconds, bound), revision, key, value, lease, deleted);
+        }
+    }
 
     /** The store's watch has missed the changes before this revision, because they were compacted. */
     record MissedChanges(double seconds, long revision) implements Observation {}

@@ -9,11 +9,14 @@ import io.lockstep.jepsen.timeline.Observation.RenewalRefused;
 import io.lockstep.jepsen.timeline.Observation.WatchCompacted;
 import io.lockstep.jepsen.timeline.Observation.WatchCreated;
 import io.lockstep.jepsen.timeline.Observation.WatchDelivered;
+import io.lockstep.jepsen.timeline.Observation.WriteAnswered;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * What has happened in the store during a run, as rows of the timeline.
@@ -23,7 +26,7 @@ import java.util.Set;
 public record StoreHistory(List<Entry> entries, Set<Long> expiredLeases) {
     /** @param endSeconds when each copy ended, by its name */
     public static StoreHistory of(List<Observation> observations, Map<String, Double> endSeconds) {
-        List<Observation> ordered = observations.stream()
+        List<Observation> ordered = withEarliestTimes(observations).stream()
                 .sorted(Comparator.comparingDouble(Observation::seconds))
                 .toList();
         KeyNarrator keys = new KeyNarrator(ordered, endSeconds);
@@ -41,6 +44,7 @@ public record StoreHistory(List<Entry> entries, Set<Long> expiredLeases) {
                 entries.add(watches.created(creation));
             } else if (observation instanceof WatchDelivered delivery) {
                 watches.delivered(delivery);
+                keys.forgetReads(delivery.copy(), delivery.keys());
             } else if (observation instanceof WatchCompacted cancellation) {
                 entries.add(watches.compacted(cancellation));
             } else if (observation instanceof Compaction compaction) {
@@ -54,6 +58,33 @@ public record StoreHistory(List<Entry> entries, Set<Long> expiredLeases) {
             }
         }
         return new StoreHistory(List.copyOf(entries), Set.copyOf(keys.expiredLeases()));
+    }
+
+    /**
+     * The test's watch may learn of a change after the copy that made it. An answer with its revision, or with a later
+     * one, then gives a better time, and keeps the change ahead of the line that the copy prints about it.
+     */
+    private static List<Observation> withEarliestTimes(List<Observation> observations) {
+        NavigableMap<Long, Double> answered = new TreeMap<>();
+        for (Observation observation : observations) {
+            if (observation instanceof WriteAnswered answer) {
+                answer.revisions().forEach(revision -> answered.merge(revision, answer.seconds(), Math::min));
+            }
+        }
+        double earliest = Double.MAX_VALUE;
+        for (Map.Entry<Long, Double> entry : answered.descendingMap().entrySet()) {
+            earliest = Math.min(earliest, entry.getValue());
+            entry.setValue(earliest);
+        }
+        return observations.stream()
+                .map(observation -> {
+                    if (observation instanceof Change change) {
+                        Map.Entry<Long, Double> bound = answered.ceilingEntry(change.revision());
+                        return bound == null ? change : change.noLaterThan(bound.getValue());
+                    }
+                    return observation;
+                })
+                .toList();
     }
 
     private static Entry notable(Observation observation, String text) {

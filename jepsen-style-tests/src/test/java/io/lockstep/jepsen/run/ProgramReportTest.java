@@ -7,8 +7,11 @@ import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.jepsen.timeline.Bytes;
+import io.lockstep.jepsen.timeline.KeyRange;
 import io.lockstep.jepsen.timeline.Observation;
+import io.lockstep.jepsen.timeline.Observation.Call;
 import io.lockstep.jepsen.timeline.Observation.Change;
+import io.lockstep.jepsen.timeline.Observation.WriteSent;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -87,6 +90,8 @@ final class ProgramReportTest {
     @Test
     void report_ofAFailure_beginsWithItAndWithTheStoresEventsAsText() {
         Bytes key = Bytes.of(ByteString.copyFromUtf8("<blink>"));
+        observations.add(
+                new WriteSent(1, new Call(1, 0), List.of(new KeyRange(key, Bytes.of(ByteString.EMPTY))), List.of()));
         observations.add(new Change(1, 2, key, key, 7, false));
         observations.add(new Change(4, 3, key, key, 0, true));
         print("gone\n", 6);

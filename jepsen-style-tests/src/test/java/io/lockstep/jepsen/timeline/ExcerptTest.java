@@ -39,7 +39,7 @@ final class ExcerptTest {
                         "giving up",
                         "2 were refused",
                         "[check exited with 1]")
-                .doesNotContain("partition begins");
+                .doesNotContain("kill-leader begins", "partition begins");
     }
 
     @Test
@@ -77,7 +77,7 @@ final class ExcerptTest {
                 .toList();
         return Excerpt.of(
                 entries,
-                List.of(fault("pause-copy", 1.5, 3.5), fault("partition", 50, 60)),
+                List.of(fault("kill-leader", 0, 0.5), fault("pause-copy", 1.5, 3.5), fault("partition", 50, 60)),
                 new Failure("check", 120, "check exited with 1", List.of(lastLine)));
     }
 

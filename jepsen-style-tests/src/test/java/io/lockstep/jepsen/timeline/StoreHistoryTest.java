@@ -3,6 +3,11 @@ package io.lockstep.jepsen.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.jepsen.timeline.Observation.Call;
+import io.lockstep.jepsen.timeline.Observation.Change;
+import io.lockstep.jepsen.timeline.Observation.WriteAnswered;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +55,7 @@ final class StoreHistoryTest {
                         .vanish("b")
                         .last()
                         .text())
-                .isEqualTo("`b` of copy 1 was deleted, by an unanswered call or by an expiry");
+                .isEqualTo("`b` of copy 1 was deleted, either by a call or by an expiry");
     }
 
     @Test
@@ -65,6 +70,13 @@ final class StoreHistoryTest {
     }
 
     @Test
+    void put_overAChangeThatAWatchHasDelivered_isRoutine() {
+        run.read(1, "counter").put(2, "counter", "1").deliver(1, "counter", 2).put(1, "counter", "2");
+
+        assertThat(run.last().isUnusual()).isFalse();
+    }
+
+    @Test
     void put_thatRepeatsAnother_isUnusualOnlyAfterALostAnswer() {
         run.putAndLoseAnswer(1, "paid", "10").put(1, "paid", "10").put(1, "paid", "10");
 
@@ -74,6 +86,20 @@ final class StoreHistoryTest {
                         "copy 1 put `paid` = `10`; it took effect, but the copy got no answer",
                         "copy 1 put `paid` = `10` again, although its unanswered put had taken effect",
                         "copy 1 put `paid` = `10`");
+    }
+
+    @Test
+    void changes_thatTheWatchSeesLate_getTheTimeOfAnAnswerAndKeepTheirOrder() {
+        Bytes key = Transcript.bytes("k");
+        List<Observation> observations = List.of(
+                new WriteAnswered(1, new Call(1, 0), List.of(3L), true),
+                new Change(5, 2, key, key, 0, false),
+                new Change(5, 3, key, key, 0, true),
+                new Change(5, 4, key, key, 0, false));
+
+        assertThat(StoreHistory.of(observations, Map.of()).entries())
+                .map(Entry::seconds)
+                .containsExactly(1.0, 1.0, 5.0);
     }
 
     @Test
