@@ -3,6 +3,8 @@
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/common.sh"
 
+PAGES=15
+
 succeeded() { [ "$(field Succeeded <<< "$1")" = true ]; }
 
 # The lock's value is the id of its lease, so it differs for each holder.
@@ -13,16 +15,23 @@ lock() {
 
 if_held() { retry txn "value(\"report-lock\") = \"$lease\"" "$1"; }
 
+# Each page is saved only if this copy still holds the lock.
+write_report() {
+  for page in $(seq $PAGES); do
+    sleep 0.5
+    timeout 2 etcdctl lease keep-alive --once "$lease" > /dev/null 2>&1
+    succeeded "$(if_held "put report/$lease $page")" || return
+  done
+}
+
 work() {
-  for _ in $(seq "$2"); do
-    sleep 0.3
-    lock || continue
+  for _ in $(seq $(($2 / PAGES))); do # a round is a page
+    until lock; do sleep 0.3; done
     echo "took the lock, writing a report"
-    sleep 2 # the work
-    if succeeded "$(if_held "put report/$lease finished")"; then
-      echo "saved the report"
+    if write_report; then
+      echo "finished the report"
     else
-      echo "the report was refused"
+      echo "page $page was refused"
       # A holder must expect that once its lease has expired. This transaction succeeds only if the lease is alive.
       txn '' "put alive/$lease x --lease $lease\nput refused/$lease x" > /dev/null
     fi
@@ -32,12 +41,13 @@ work() {
       if_held "del report-lock" > /dev/null
     fi
     echo "released the lock"
+    sleep 0.5
   done
 }
 
 check() {
-  saved=$(retry count report/) refused=$(retry count refused/)
-  echo "$saved reports were saved, and $refused were refused although they were on time"
+  begun=$(retry count report/) refused=$(retry count refused/)
+  echo "$begun reports were begun, and $refused were refused although their lease was alive"
   [ "$refused" = 0 ]
 }
 
