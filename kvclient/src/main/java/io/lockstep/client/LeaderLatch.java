@@ -91,7 +91,7 @@ public final class LeaderLatch implements AutoCloseable {
      */
     public long revision() {
         LockQueueEntry entry = candidate.leading();
-        return entry == null ? 0 : entry.seen().revision();
+        return entry == null ? 0 : entry.token();
     }
 
     /** Waits until this latch leads. Returns false after the timeout, or if the latch is stopped meanwhile. */

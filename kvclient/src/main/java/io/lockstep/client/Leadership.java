@@ -43,7 +43,7 @@ public final class Leadership implements AutoCloseable {
      * gets a higher token.
      */
     public long revision() {
-        return entry.seen().revision();
+        return entry.token();
     }
 
     /**

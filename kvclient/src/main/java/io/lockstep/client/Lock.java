@@ -31,7 +31,7 @@ public final class Lock implements AutoCloseable {
      * only because it has seen a higher one.
      */
     public long revision() {
-        return entry.seen().revision();
+        return entry.token();
     }
 
     /**

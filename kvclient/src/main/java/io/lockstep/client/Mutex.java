@@ -230,7 +230,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      * @throws IllegalMonitorStateException if this thread has not locked it
      */
     public long revision() {
-        return own().entry().seen().revision();
+        return own().entry().token();
     }
 
     private InProcessMutexTable.Gate own() {

@@ -76,6 +76,19 @@ final class LeaderLatchTest extends WithCompetingClients {
     }
 
     @Test
+    void revision_ofAReentrantCampaign_isTheOuterOnes() {
+        Lease lease = keys.openLease(TTL);
+        Leadership outer = keys.campaign("l", "v", lease, LONG);
+        keys.put("k", "v");
+        Leadership inner = keys.campaign("l", "v", lease, LONG);
+        inner.close();
+        outer.close();
+
+        assertThat(inner.revision()).isEqualTo(outer.revision());
+        assertThat(keys.campaign("l", "v", lease, LONG).revision()).isGreaterThan(outer.revision());
+    }
+
+    @Test
     void session_thatWinsACampaign_seesEarlierWrites() {
         Session session = client.session();
         long written = keys.put("k", "v").revision().orElseThrow();

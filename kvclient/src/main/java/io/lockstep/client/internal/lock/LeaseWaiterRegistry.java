@@ -30,6 +30,8 @@ final class LeaseWaiterRegistry {
     private static final class SameKey {
         private @Nullable Owned owned;
         private final Set<LockQueueEntry> entries = new HashSet<>();
+        private long created;
+        private long token;
         private CompletableFuture<Void> deleted = CompletableFuture.completedFuture(null);
     }
 
@@ -89,6 +91,22 @@ final class LeaseWaiterRegistry {
             deleted.complete(null);
         });
         return deleted;
+    }
+
+    /**
+     * Returns the fencing token of an entry whose turn has come at this revision. Entries that share a key also share the
+     * first one's token, or another system would refuse the outer holder after it has seen the inner one.
+     */
+    synchronized long token(LockQueueEntry entry, long revision) {
+        SameKey same = byKey.get(entry.key());
+        if (same == null) {
+            return revision;
+        }
+        if (same.created != entry.created()) {
+            same.created = entry.created();
+            same.token = revision;
+        }
+        return same.token;
     }
 
     private synchronized void forget(ByteString key, CompletableFuture<Void> deleted) {

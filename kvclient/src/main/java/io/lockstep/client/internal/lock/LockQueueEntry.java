@@ -58,7 +58,7 @@ public final class LockQueueEntry {
 
     /**
      * The revision that created the key, or 0 if unknown. Written on the event loop and read by any thread, as are the
-     * next two fields.
+     * next three fields.
      */
     private volatile long created;
 
@@ -70,6 +70,8 @@ public final class LockQueueEntry {
      * newer key.
      */
     private volatile long won = -1;
+
+    private volatile long token;
 
     /**
      * Whether a delayed request may still create the key. Volatile, since any of the client's I/O threads may use it.
@@ -89,6 +91,7 @@ public final class LockQueueEntry {
         this.wait = new AcquireWaitLoop<>(caller, steps, rule, lease::isAlive, queueState -> {
             seen = queueState;
             won = created;
+            token = lease.waiters().token(this, queueState.revision());
             announce(queueState);
             return this;
         });
@@ -108,6 +111,11 @@ public final class LockQueueEntry {
 
     public long created() {
         return created;
+    }
+
+    /** Returns the fencing token. Call it only after the turn has come. */
+    public long token() {
+        return token;
     }
 
     public AcquireRule.QueueState seen() {
