@@ -2,16 +2,21 @@ package io.lockstep.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.KvNode;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +94,39 @@ final class ConnectionAdviceTest {
                     .hasMessageEndingWith("is not from an authority that this client trusts");
             assertThat(failure.toString()).endsWith("KvClientBuilder.tls");
             assertThat(failure.code()).isEqualTo(Status.Code.UNAVAILABLE);
+        }
+    }
+
+    @Test
+    void wrongCa_nextToAMemberThatIsDown_isNamed() {
+        String down = "https://127.0.0.1:" + TestPortAllocator.take();
+        String up = "https://127.0.0.1:" + node.clientAddresses().get(0).getPort();
+
+        for (String[] endpoints : new String[][] {{down, up}, {up, down}}) {
+            assertThat(failureOf(trusting("wrong.pem").endpoints(endpoints).retries(RetryPolicy.DEFAULT)))
+                    .hasMessageEndingWith("is not from an authority that this client trusts");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void wrongCa_ofALatchOrAReplicaThatKeepsTrying_isLogged(boolean latch) {
+        Logger logger = Logger.getLogger("io.lockstep.client");
+        List<String> logged = new CopyOnWriteArrayList<>();
+        logger.setLevel(Level.ALL);
+        logger.setFilter(line -> logged.add(line.getMessage()));
+        try (KvClient client = trusting("wrong.pem").build()) {
+            if (latch) {
+                client.keys().latch("l").start();
+            } else {
+                client.keys().replicaInBackground("r/");
+            }
+
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(logged).anyMatch(line -> line.endsWith("KvClientBuilder.tls")));
+        } finally {
+            logger.setLevel(null);
+            logger.setFilter(null);
         }
     }
 

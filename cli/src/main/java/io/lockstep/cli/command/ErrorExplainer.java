@@ -136,6 +136,7 @@ public final class ErrorExplainer {
     private static String advice(TlsProblem problem) {
         return switch (problem) {
             case CLIENT_CERTIFICATE_REFUSED, HANDSHAKE_REFUSED -> "check --cert and --key, and the server's log";
+            case CLIENT_CERTIFICATE_EXPIRED -> "renew it, or correct the server's clock";
             case SERVER_CERTIFICATE_EXPIRED -> "renew it, or correct this machine's clock";
             case PORT_WITHOUT_TLS -> "try http:// in --endpoints, without --cacert";
             case UNKNOWN_AUTHORITY, PORT_WITH_TLS ->

@@ -14,6 +14,7 @@ public enum ApiMisuseWarning {
     KEY_OUTSIDE_REPLICA,
     STEPS_DROPPED,
     TLS_UNUSED,
+    WRONG_CERTIFICATE,
     HOLDER_ENDED;
 
     private static final System.Logger LOG = System.getLogger("io.lockstep.client");
@@ -24,7 +25,10 @@ public enum ApiMisuseWarning {
     /** The text must not contain a value, which may be a secret. */
     public void report(Supplier<String> text) {
         if (reported.compareAndSet(false, true)) {
-            LOG.log(Level.WARNING, text.get(), this == HOLDER_ENDED ? null : new Exception("the call"));
+            LOG.log(
+                    Level.WARNING,
+                    text.get(),
+                    this == HOLDER_ENDED || this == WRONG_CERTIFICATE ? null : new Exception("the call"));
         } else {
             LOG.log(Level.DEBUG, text);
         }

@@ -4,6 +4,7 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.RetryPolicy;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,10 @@ final class RetryPlan {
 
     /** The longest first attempt of a numbered write. It doubles with each attempt that times out. */
     private static final long FIRST_REPEATABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A wrong certificate at one member says more than a refused connection at another. */
+    private static final Comparator<AttemptFailure> BY_INFORMATION = Comparator.comparing(AttemptFailure::evidence)
+            .thenComparing(failure -> TlsProblem.of(failure).isPresent());
 
     private final RetryPolicy policy;
     private final int endpoints;
@@ -164,8 +169,7 @@ final class RetryPlan {
             firstRound = false;
         }
         Failed before = mostInformative;
-        if (before == null
-                || attempt.failure().evidence().compareTo(before.failure().evidence()) >= 0) {
+        if (before == null || BY_INFORMATION.compare(attempt.failure(), before.failure()) >= 0) {
             mostInformative = attempt;
         }
     }

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal.call;
 
+import io.lockstep.client.ClientException;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -9,6 +10,10 @@ import java.util.regex.Pattern;
  * The advice here is for Java programs; the command line gives its own.
  */
 public enum TlsProblem {
+    CLIENT_CERTIFICATE_EXPIRED(
+            "(?i)alert:?[ _]certificate_expired",
+            "this client's certificate has expired, or is not valid yet",
+            "renew it, or correct the server's clock"),
     CLIENT_CERTIFICATE_REFUSED(
             "(?i)alert:?[ _](bad_certificate|certificate_\\w+|unknown_ca|unsupported_certificate)",
             "the server wants a client certificate from an authority that it trusts",
@@ -61,6 +66,17 @@ public enum TlsProblem {
         return Arrays.stream(values())
                 .filter(problem -> message.endsWith(problem.cause))
                 .findFirst();
+    }
+
+    /** Warns of a wrong certificate in work that retries for ever, so that no call would report it. */
+    public static void warnOf(Throwable failure) {
+        if (Futures.cause(failure) instanceof ClientException failed) {
+            namedBy(String.valueOf(failed.getMessage()))
+                    // A server that is stopping has the symptoms of these two.
+                    .filter(problem -> problem != PORT_WITH_TLS && problem != PORT_WITHOUT_TLS)
+                    .ifPresent(problem -> ApiMisuseWarning.WRONG_CERTIFICATE.report(
+                            () -> "the client keeps trying, but " + failed.getMessage() + ": " + problem.advice));
+        }
     }
 
     String cause() {

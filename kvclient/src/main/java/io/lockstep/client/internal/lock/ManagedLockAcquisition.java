@@ -6,6 +6,7 @@ import io.lockstep.client.internal.call.DurationClamp;
 import io.lockstep.client.internal.call.IdempotentTxnRetrier;
 import io.lockstep.client.internal.call.PendingOperation;
 import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.call.TlsProblem;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,7 @@ public record ManagedLockAcquisition(RpcCaller caller, ManagedLease leases, Byte
                 operation.result().completeExceptionally(failure);
             } else {
                 last = failure;
+                TlsProblem.warnOf(failure);
                 caller.balancer().restart(this::next);
             }
         }
