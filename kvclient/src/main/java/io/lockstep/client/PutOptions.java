@@ -46,7 +46,7 @@ public final class PutOptions {
         if (ttl.isZero() || ttl.isNegative()) {
             throw new IllegalArgumentException("the TTL is " + ttl + "; it must be above 0");
         }
-        return ttl.minusNanos(1).toSeconds() + 1;
+        return Math.min(ttl.minusNanos(1).toSeconds(), Long.MAX_VALUE - 1) + 1;
     }
 
     /** Keeps the key's value. The key must exist, and the given value must be empty. */
