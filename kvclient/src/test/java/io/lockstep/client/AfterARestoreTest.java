@@ -142,6 +142,18 @@ final class AfterARestoreTest {
     }
 
     @Test
+    void ownLease_whoseReleasedKeyCameBack_deletesItAgain() throws IOException {
+        Lease lease = keys.openLease(Duration.ofSeconds(20));
+        Leadership leadership = keys.campaign("e", "resigned", lease, TIMEOUT);
+        backUp();
+        leadership.close();
+
+        restore();
+
+        await().atMost(TIMEOUT).until(() -> keys.leader("e").isEmpty());
+    }
+
+    @Test
     void mutexAndWorker_whoseKeysCameBack_workAgain() throws Exception {
         Mutex mutex = keys.mutex("m");
         assertThat(mutex.tryLock()).isTrue();
@@ -187,6 +199,16 @@ final class AfterARestoreTest {
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(replica.list()).extracting(KeyValue::key).containsExactly("r/a", "r/b", "r/c"));
+    }
+
+    @Test
+    void emptyReplica_ofAClusterThatWasRefilled_reloads() {
+        keys.put("other", "1");
+        Replica replica = keys.replica("r/");
+
+        wipeAndRefill(other -> List.of("r/a", "b", "c").forEach(key -> other.put(key, "2")));
+
+        await().atMost(TIMEOUT).until(() -> replica.get("r/a").isPresent());
     }
 
     @Test

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * contains everything that was acknowledged before t.
  *
  * <p>A cluster that was wiped and filled again may have the same id and a higher revision. So each of those reads also
- * samples another key of the copy. In one history, a key that has not changed since r is the same in both.
+ * samples another key of the copy. In one history, a key that has not changed since r is the same in both. If the copy
+ * is empty, the read asks for the range's first key, which must have been created after the copy's revision.
  */
 final class LocalReplicaState {
     /** Larger values are left out of a sample, to keep the read small. */
@@ -117,6 +118,13 @@ final class LocalReplicaState {
         awaitedSinceNanos = askedNanos;
         reached(revision);
         return true;
+    }
+
+    /** Whether the first key of the range proves that a copy which was empty at this revision has another history. */
+    static boolean contradictsEmptyCopy(Found first, long emptyAtRevision) {
+        return first.first()
+                .filter(key -> key.createRevision() <= emptyAtRevision)
+                .isPresent();
     }
 
     /** Returns the read of the next key to sample. It is empty if the copy has no keys. */

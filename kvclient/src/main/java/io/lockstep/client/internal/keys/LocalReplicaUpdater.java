@@ -20,6 +20,7 @@ import io.lockstep.client.internal.backend.KeyspaceBackend;
 import io.lockstep.client.internal.call.ApiMisuseWarning;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.call.TlsProblem;
 import io.lockstep.client.internal.once.IdempotencyKeyPrefixes;
 import io.lockstep.client.internal.stream.ListenerDispatcher;
 import io.lockstep.client.internal.stream.ResumableWatch;
@@ -192,6 +193,7 @@ public final class LocalReplicaUpdater implements AutoCloseable {
                             if (why == null) {
                                 loaded(answer, askedNanos);
                             } else if (!ready.completeExceptionally(why)) {
+                                TlsProblem.warnOf(why);
                                 failed(why);
                                 loadLater();
                             }
@@ -245,6 +247,7 @@ public final class LocalReplicaUpdater implements AutoCloseable {
         long revision;
         boolean behind;
         boolean contradicted;
+        Optional<RangeRequest> sample;
         synchronized (this) {
             if (closed) {
                 return;
@@ -253,6 +256,7 @@ public final class LocalReplicaUpdater implements AutoCloseable {
             revision = state.revision();
             behind = state.isAwaiting();
             contradicted = state.contradictsSample();
+            sample = behind ? Optional.empty() : state.nextSample();
         }
         if (asked != null && contradicted) {
             reload(asked);
@@ -267,29 +271,30 @@ public final class LocalReplicaUpdater implements AutoCloseable {
             return;
         }
         long askedNanos = System.nanoTime();
-        RangeRequest request = proofRequest();
-        backend.range(request).whenComplete((answer, why) -> {
-            if (why == null) {
-                sampled(asked, request, answer);
-                compare(asked, answer.getHeader(), revision, askedNanos);
-            } else {
+        backend.range(sample.orElseGet(this::firstKeyRequest)).whenComplete((answer, why) -> {
+            if (why != null) {
                 failed(why);
+            } else if (sample.isEmpty() && LocalReplicaState.contradictsEmptyCopy(Found.of(answer), revision)) {
+                reload(asked);
+            } else {
+                sample.ifPresent(request -> sampled(asked, request, answer));
+                compare(asked, answer.getHeader(), revision, askedNanos);
             }
             proveLater();
         });
     }
 
-    /** Returns a read of one key of the range, which needs no permission beyond the one to read the range. */
-    private synchronized RangeRequest proofRequest() {
-        return state.nextSample()
-                .orElseGet(() -> RangeRequest.newBuilder()
-                        .setKey(range.key())
-                        .setCountOnly(true)
-                        .build());
+    private RangeRequest firstKeyRequest() {
+        return RangeRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setLimit(1)
+                .setKeysOnly(true)
+                .build();
     }
 
     private synchronized void sampled(Feed asked, RangeRequest request, RangeResponse answer) {
-        if (asked == feed && !request.getCountOnly()) {
+        if (asked == feed) {
             state.sampled(request, Found.of(answer));
         }
     }

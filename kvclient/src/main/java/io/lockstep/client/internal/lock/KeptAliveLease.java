@@ -23,6 +23,7 @@ public final class KeptAliveLease {
     private final LossSignal loss;
     private final HolderKeyPoller keyPoller;
     private final LeaseWaiterRegistry waiters = new LeaseWaiterRegistry();
+    private final ReleasedKeys released = new ReleasedKeys();
 
     /** When the next renewal is due. Guarded by the {@link LeaseKeepAliveLoop}'s lock, as is {@code askedNanos}. */
     long dueNanos;
@@ -153,12 +154,25 @@ public final class KeptAliveLease {
      * {@link LastSeenClusterRevision}.
      */
     boolean continuesAt(ResponseHeader header) {
-        return !endsWithHistory
-                || lastSeen.continuesIn(
-                        LastSeenClusterRevision.of(header), caller.balancer().knowsStandbys());
+        return !endsWithHistory || historyContinuesAt(header);
+    }
+
+    private boolean historyContinuesAt(ResponseHeader header) {
+        return lastSeen.continuesIn(
+                LastSeenClusterRevision.of(header), caller.balancer().knowsStandbys());
+    }
+
+    void onReleased(LockQueueEntry entry) {
+        if (!endsWithHistory) {
+            released.add(entry);
+        }
     }
 
     void renewed(long sinceNanos, ResponseHeader header) {
+        if (!historyContinuesAt(header)) {
+            // The caller holds the keep-alive loop's lock, so the deletions start later.
+            caller.balancer().schedule(0, () -> released.all().forEach(LockQueueEntry::releaseAgain));
+        }
         lastSeen = LastSeenClusterRevision.of(header);
         aliveUntilNanos = sinceNanos + ttl.toNanos();
     }

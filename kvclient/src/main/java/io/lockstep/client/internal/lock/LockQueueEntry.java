@@ -206,6 +206,7 @@ public final class LockQueueEntry {
      */
     public CompletableFuture<Void> leave() {
         left = true;
+        lease.onReleased(this);
         lease.keyPoller().remove(this);
         return queued.thenCompose(decided -> lease.waiters().leave(this, this::delete));
     }
@@ -347,9 +348,14 @@ public final class LockQueueEntry {
         }
     }
 
+    /** Deletes the key if it has come back, unless another entry of the lease uses it now. */
+    void releaseAgain() {
+        lease.waiters().enter(this).thenRun(this::leave);
+    }
+
     private void sweep() {
         if (own.tombstone() == null) {
-            lease.waiters().enter(this).thenRun(this::leave);
+            releaseAgain();
         } else {
             steps.run(Txn.of(Op.delete(own.tombstone())), lease::isAlive);
         }
