@@ -128,11 +128,12 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
         Entry chosen = core.get(0);
         boolean later = entry.seconds() > chosen.seconds();
         boolean sameCopy = entry.copy().equals(chosen.copy());
-        return (entry.isUnusual() && (sameCopy || !later) ? 3 : 0)
+        boolean sameKey = !Collections.disjoint(entry.keys(), chosen.keys());
+        return (entry.isUnusual() && (sameCopy || sameKey || entry.copy().isEmpty()) ? 3 : 0)
                 - (later ? 0.5 : 0)
                 + (entry.source().equals(Entry.STORE) ? 0 : 1)
                 + (sameCopy ? 1 : 0)
-                + (Collections.disjoint(entry.keys(), chosen.keys()) ? 0 : 1)
+                + (sameKey ? 1 : 0)
                 - Math.log(ofItsKind) / 2
                 - Math.log(0.3 + distance(entry, core))
                 - Math.log(1 + Math.abs(entry.seconds() - chosen.seconds())) / 2;

@@ -35,6 +35,7 @@ final class ProgramReportTest {
     private final List<String> echoed = new ArrayList<>();
     private final List<Observation> observations = new ArrayList<>();
     private final ProgramOutput output = new ProgramOutput("copy 1", 1000, new PrintWriter(log), echoed::add);
+    private String terminal = "";
 
     @TempDir
     Path folder;
@@ -106,6 +107,11 @@ final class ProgramReportTest {
                         "expired, which deleted `&lt;blink&gt;`\n</mark>",
                         "pause-copy ends",
                         "copy 1  gone");
+        assertThat(terminal)
+                .containsSubsequence(
+                        "    2.0 s  fault   pause-copy begins",
+                        ">   4.0 s  store   the lease of copy 1 expired, which deleted `<blink>`",
+                        "[copy 1 exited with 3]");
     }
 
     @Test
@@ -236,10 +242,8 @@ final class ProgramReportTest {
                 List.of(),
                 List.of(ProgramChecker.exits("program", exits)),
                 folder);
-        return ProgramReport.of(
-                coverage("copies", runResult.faults()),
-                runResult,
-                exits,
-                new ProgramTimeline(runResult, exits, observations));
+        ProgramTimeline timeline = new ProgramTimeline(runResult, exits, observations);
+        terminal = timeline.excerptAsText();
+        return ProgramReport.of(coverage("copies", runResult.faults()), runResult, exits, timeline);
     }
 }
