@@ -46,8 +46,8 @@ work() {
 }
 
 check() {
-  begun=$(retry count report/) refused=$(retry count refused/)
-  echo "$begun reports were begun, and $refused were refused although their lease was alive"
+  refused=$(retry count refused/)
+  echo "$refused reports were refused although their lease was alive"
   [ "$refused" = 0 ]
 }
 
