@@ -90,6 +90,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-isolated</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <optional>true</optional>
@@ -106,11 +111,6 @@
       <scope>test</scope>
     </dependency>
     <!-- Compares the public classes with those of the releases. Only this module sees all of them. -->
-    <dependency>
-      <groupId>io.lockstep</groupId>
-      <artifactId>lockstep-isolated</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>

@@ -1,6 +1,5 @@
 package io.lockstep.spring.testing;
 
-import io.lockstep.node.junit.LockstepExtension;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,14 +17,14 @@ final class ContextClosingListener implements TestExecutionListener {
 
     @Override
     public void afterTestClass(TestContext context) {
-        Class<?> owner = EndpointsCustomizerFactory.owner(context.getTestClass());
-        if (owner == null) {
+        EndpointsContextCustomizer nearest = EndpointsCustomizerFactory.nearest(context.getTestClass());
+        if (nearest == null) {
             return;
         }
+        Class<?> owner = nearest.tests();
         ENDED.put(context, owner);
         // The owner of an inherited nested class is a superclass, which neither runs nor ends.
-        if (owner.equals(context.getTestClass())
-                || LockstepExtension.sharedBy(owner).isEmpty()) {
+        if (owner.equals(context.getTestClass()) || !nearest.cluster().isRunningFor(owner)) {
             for (TestContext each : List.copyOf(ENDED.keySet())) {
                 if (ENDED.remove(each, owner)) {
                     each.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);

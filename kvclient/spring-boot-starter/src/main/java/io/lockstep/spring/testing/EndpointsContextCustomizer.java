@@ -1,7 +1,5 @@
 package io.lockstep.spring.testing;
 
-import io.lockstep.node.embedded.EmbeddedCluster;
-import io.lockstep.node.junit.LockstepExtension;
 import java.util.Map;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -15,21 +13,12 @@ import org.springframework.test.context.MergedContextConfiguration;
  *
  * @param tests the class with the annotation
  */
-record EndpointsContextCustomizer(Class<?> tests) implements ContextCustomizer {
-    /** The application gets its own link to the cluster, so that a test can cut it off. */
-    private static final String LINK = "application";
-
+record EndpointsContextCustomizer(Class<?> tests, TestCluster cluster) implements ContextCustomizer {
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-        EmbeddedCluster cluster = LockstepExtension.sharedBy(configuration.getTestClass())
+        Map<String, Object> properties = cluster.properties(configuration.getTestClass())
                 .orElseThrow(() -> new IllegalStateException("@Lockstep on " + tests.getName()
                         + " starts no cluster before the application: remove perMethod = true"));
-        context.getEnvironment()
-                .getPropertySources()
-                .addFirst(new MapPropertySource(
-                        "@Lockstep",
-                        Map.of(
-                                "lockstep.endpoints",
-                                String.join(",", cluster.link(LINK).endpoints()))));
+        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("@Lockstep", properties));
     }
 }

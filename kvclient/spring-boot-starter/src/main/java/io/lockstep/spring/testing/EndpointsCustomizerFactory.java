@@ -11,24 +11,22 @@ import org.springframework.util.ClassUtils;
 
 /** Sets the endpoints for test classes with {@code @Lockstep}, and for classes nested in them. */
 final class EndpointsCustomizerFactory implements ContextCustomizerFactory {
-    /** The annotation is referred to by name, since most applications with this starter lack the embedded cluster. */
-    private static final String ANNOTATION = "io.lockstep.node.junit.Lockstep";
-
     @Override
     public @Nullable ContextCustomizer createContextCustomizer(
             Class<?> tests, List<ContextConfigurationAttributes> attributes) {
-        Class<?> owner = owner(tests);
-        return owner == null ? null : new EndpointsContextCustomizer(owner);
+        return nearest(tests);
     }
 
     /**
-     * Returns the nearest class with the annotation, or null if there is none. Nested classes without one share its
-     * cluster.
+     * Returns the customizer of the nearest class with the annotation, or null if there is none. Nested classes without
+     * one share its cluster.
      */
-    static @Nullable Class<?> owner(Class<?> tests) {
-        if (MergedAnnotations.from(tests, SearchStrategy.TYPE_HIERARCHY).isPresent(ANNOTATION)) {
-            return tests;
+    static @Nullable EndpointsContextCustomizer nearest(Class<?> tests) {
+        for (TestCluster cluster : TestCluster.values()) {
+            if (MergedAnnotations.from(tests, SearchStrategy.TYPE_HIERARCHY).isPresent(cluster.annotation())) {
+                return new EndpointsContextCustomizer(tests, cluster);
+            }
         }
-        return ClassUtils.isInnerClass(tests) ? owner(tests.getEnclosingClass()) : null;
+        return ClassUtils.isInnerClass(tests) ? nearest(tests.getEnclosingClass()) : null;
     }
 }
