@@ -81,6 +81,7 @@ public final class ClientLink implements AutoCloseable {
     public ClientLink(List<InetSocketAddress> members, int firstMember, Consumer<CallMessage> listener)
             throws IOException {
         this.listener = listener;
+        DecodedMethod.warmUp();
         lastReadMember = firstMember;
         try {
             for (int i = 0; i < members.size(); i++) {

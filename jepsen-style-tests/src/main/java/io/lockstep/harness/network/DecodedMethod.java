@@ -1,5 +1,6 @@
 package io.lockstep.harness.network;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.lockstep.api.KVGrpc;
@@ -9,6 +10,7 @@ import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.api.lock.LockGrpc;
 import io.lockstep.node.rpc.http.json.GatewayJson;
 import io.lockstep.proto.write.WritesGrpc;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 
 /** The message types of a method that works on keys or leases. Other methods, such as a log-in, are never decoded. */
 record DecodedMethod(Message request, Message answer) {
+    private static final ByteString SAMPLE = ByteString.copyFromUtf8("{\"header\":{\"revision\":1},\"key\":\"aw==\"}");
     private static final Pattern GATEWAY_PATH =
             Pattern.compile("/v3(beta)?/(watch|(kv|lease|lock|election|writes)/.*)");
 
@@ -38,6 +41,18 @@ record DecodedMethod(Message request, Message answer) {
         return new DecodedMethod(
                 GatewayJson.prototype(method.getRequestMarshaller()),
                 GatewayJson.prototype(method.getResponseMarshaller()));
+    }
+
+    /**
+     * Loads the descriptors of all messages, and the JSON parser. On a busy machine that takes seconds, which would
+     * otherwise delay a client's first calls, and could cost it a lease.
+     */
+    static void warmUp() {
+        for (DecodedMethod method : BY_NAME.values()) {
+            for (Message prototype : List.of(method.request, method.answer)) {
+                GatewayJson.parse(SAMPLE, prototype, SAMPLE.size());
+            }
+        }
     }
 
     /** Finds a method by its path in gRPC or in the JSON gateway. */
