@@ -29,6 +29,9 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
     /** A fault may note its beginning just after its first effect. */
     private static final double SAME_TIME_SECONDS = 0.5;
 
+    /** A copy often notices a fault only when it is over. */
+    private static final double JUST_BEFORE_SECONDS = 2;
+
     private static final int MAX_CANDIDATES = 2000;
     private static final int MAX_FAULTS = 3;
     private static final int MAX_EQUAL_ROWS = 2;
@@ -61,7 +64,7 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
                         .toList());
     }
 
-    /** Returns the closest faults that overlap the core's rows, or else the last one shortly before them. */
+    /** Returns the closest faults during or just before the core's rows, or else the last recent one. */
     private static List<Fault> concurrent(List<Fault> faults, List<Entry> core) {
         double from = core.stream().mapToDouble(Entry::seconds).min().orElseThrow();
         List<Fault> recent = faults.stream()
@@ -70,8 +73,9 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
                 .sorted(Comparator.comparingDouble(fault -> distance(fault, core)))
                 .limit(MAX_FAULTS)
                 .toList();
-        List<Fault> overlapping =
-                recent.stream().filter(fault -> fault.end().seconds() >= from).toList();
+        List<Fault> overlapping = recent.stream()
+                .filter(fault -> fault.end().seconds() >= from - JUST_BEFORE_SECONDS)
+                .toList();
         return overlapping.isEmpty() ? recent.stream().limit(1).toList() : overlapping;
     }
 

@@ -32,6 +32,7 @@ final class ExcerptTest {
                 .hasSize(Excerpt.MAX_LINES)
                 .map(Entry::text)
                 .containsSubsequence(
+                        "cut-copy ends",
                         "copy 2 put `lock` with a lease",
                         "pause-copy begins",
                         "the lease of copy 2 expired, which deleted `lock`",
@@ -77,7 +78,11 @@ final class ExcerptTest {
                 .toList();
         return Excerpt.of(
                 entries,
-                List.of(fault("kill-leader", 0, 0.5), fault("pause-copy", 1.5, 3.5), fault("partition", 50, 60)),
+                List.of(
+                        fault("kill-leader", -5, -2),
+                        fault("cut-copy", 0, 0.5),
+                        fault("pause-copy", 1.5, 3.5),
+                        fault("partition", 50, 60)),
                 new Failure("check", 120, "check exited with 1", List.of(lastLine)));
     }
 
