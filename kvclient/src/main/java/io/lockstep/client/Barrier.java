@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class Barrier {
     private final RpcCaller caller;
     private final BarrierRule barrierRule;
-    private final LongConsumer saw;
+    private final LongConsumer revisionObserver;
 
     /** Null while this party is neither waiting nor inside. Guarded by this. */
     private @Nullable Party party;
@@ -45,13 +45,13 @@ public final class Barrier {
         }
     }
 
-    Barrier(RpcCaller caller, ByteString name, int parties, LongConsumer saw) {
+    Barrier(RpcCaller caller, ByteString name, int parties, LongConsumer revisionObserver) {
         if (parties < 1) {
             throw new IllegalArgumentException("a barrier needs at least one party, not " + parties);
         }
         this.caller = caller;
         this.barrierRule = new BarrierRule(new WaiterKeyLayout(name), parties);
-        this.saw = saw;
+        this.revisionObserver = revisionObserver;
     }
 
     /**
@@ -113,7 +113,7 @@ public final class Barrier {
         }
         LockQueueEntry entry = new LockQueueEntry(caller, AcquireRequest.party(barrierRule, lease.kept()));
         Party arrived = new Party(entry, Futures.map(entry.take(timeout), entered -> {
-            saw.accept(entered.seen().revision());
+            revisionObserver.accept(entered.seen().revision());
             return this;
         }));
         party = arrived;
@@ -148,7 +148,7 @@ public final class Barrier {
                 MutualExclusionRule.of(barrierRule.layout(), "others were still inside", WaiterKeyLayout.Kind.PARTY),
                 () -> true,
                 queueState -> {
-                    saw.accept(queueState.revision());
+                    revisionObserver.accept(queueState.revision());
                     return this;
                 });
         CompletableFuture<Barrier> left = others.limitedTo(timeout);

@@ -76,8 +76,8 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
     }
 
     /** Adds the steps of the guided tour. */
-    ApiRoutes withTour(Function<TourStepRunner.Step, TourStepRunner.Outcome> teller) {
-        changes("step", in -> teller.apply(in.choice("step", TourStepRunner.Step.class)));
+    ApiRoutes withTour(Function<TourStepRunner.Step, TourStepRunner.Outcome> runStep) {
+        changes("step", in -> runStep.apply(in.choice("step", TourStepRunner.Step.class)));
         return this;
     }
 

@@ -56,17 +56,17 @@ final class ClusterViewBuilder {
     }
 
     private SiteView site(SiteMembers siteMembers) {
-        PolledStatus speaker = siteMembers.bestInformed();
-        SiteStatus status = speaker.setup().site();
+        PolledStatus bestInformed = siteMembers.bestInformed();
+        SiteStatus status = bestInformed.setup().site();
         String endpoints =
                 siteMembers.endpoints().stream().map(SiteDiscovery::address).collect(Collectors.joining(","));
         return new SiteView(
                 siteMembers.id(),
                 name(siteMembers),
-                status != null ? status.role() : speaker.clusterId() == 0 ? null : SiteStatus.Role.LEADS,
-                speaker.answers() && speaker.status().getLeader() != 0,
-                speaker.status().getHeader().getRevision(),
-                speaker.setup().shares().stream()
+                status != null ? status.role() : bestInformed.clusterId() == 0 ? null : SiteStatus.Role.LEADS,
+                bestInformed.answers() && bestInformed.status().getLeader() != 0,
+                bestInformed.status().getHeader().getRevision(),
+                bestInformed.setup().shares().stream()
                         .mapToLong(SharedPrefix::conflicts)
                         .sum(),
                 " --endpoints " + TokenizedLine.escape(endpoints)
@@ -116,7 +116,7 @@ final class ClusterViewBuilder {
                 seen.answers() ? figures(seen, siteMembers.bestInformed()) : null);
     }
 
-    private static State state(PolledStatus seen, PolledStatus speaker) {
+    private static State state(PolledStatus seen, PolledStatus bestInformed) {
         long leader = seen.status().getLeader();
         return switch (seen.contact()) {
             case PENDING -> State.PENDING;
@@ -124,7 +124,7 @@ final class ClusterViewBuilder {
             case REFUSES -> State.REFUSES;
             case LEADERLESS -> State.NO_LEADER;
             case ANSWERS -> {
-                if (leader == 0 || leader != speaker.status().getLeader()) {
+                if (leader == 0 || leader != bestInformed.status().getLeader()) {
                     yield State.NO_LEADER;
                 }
                 yield seen.leads() ? State.LEADER : seen.status().getIsLearner() ? State.LEARNER : State.FOLLOWER;
@@ -132,12 +132,12 @@ final class ClusterViewBuilder {
         };
     }
 
-    private static Figures figures(PolledStatus seen, PolledStatus speaker) {
+    private static Figures figures(PolledStatus seen, PolledStatus bestInformed) {
         StatusResponse status = seen.status();
         return new Figures(
                 status.getLockstepVersion().isEmpty() ? "etcd " + status.getVersion() : status.getLockstepVersion(),
                 status.getRaftTerm(),
-                Math.max(0, speaker.status().getRaftAppliedIndex() - status.getRaftAppliedIndex()),
+                Math.max(0, bestInformed.status().getRaftAppliedIndex() - status.getRaftAppliedIndex()),
                 millis(Served.of(status.getHeader()).staleness()),
                 seen.load().callsPerSecond(),
                 seen.load().latencyMillis(),
@@ -149,16 +149,16 @@ final class ClusterViewBuilder {
     }
 
     /** Returns the links on which this site receives changes. Only its leader pulls them, so it needs one. */
-    private List<Link> links(PolledStatus speaker, SiteView site) {
+    private List<Link> links(PolledStatus bestInformed, SiteView site) {
         List<Link> links = new ArrayList<>();
-        SiteStatus status = speaker.setup().site();
+        SiteStatus status = bestInformed.setup().site();
         if (status != null
                 && status.role() == SiteStatus.Role.FOLLOWS
                 && status.source().isPresent()) {
-            Double behind = millis(Served.of(speaker.status().getHeader()).staleness());
+            Double behind = millis(Served.of(bestInformed.status().getHeader()).staleness());
             links.add(new Link(name(status.source().get()), site.name(), null, trouble(status), behind));
         }
-        for (SharedPrefix share : speaker.setup().shares()) {
+        for (SharedPrefix share : bestInformed.setup().shares()) {
             for (SharedPrefix.Peer peer : share.peers()) {
                 links.add(new Link(
                         name(peer.site()),

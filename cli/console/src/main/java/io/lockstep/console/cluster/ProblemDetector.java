@@ -29,7 +29,7 @@ final class ProblemDetector {
     }
 
     static List<Problem> of(SiteView site, SiteMembers siteMembers, List<Link> incoming) {
-        PolledStatus speaker = siteMembers.bestInformed();
+        PolledStatus bestInformed = siteMembers.bestInformed();
         ProblemDetector problems = new ProblemDetector(site);
         if (site.members().stream().allMatch(member -> member.state() == State.SILENT)) {
             problems.critical(
@@ -44,8 +44,8 @@ final class ProblemDetector {
                 .map(PolledStatus::status)
                 .toList();
         StatusWarnings.slowMembers(statuses).forEach(line -> problems.warning("latency", line));
-        if (speaker.answers()) {
-            problems.reported(speaker);
+        if (bestInformed.answers()) {
+            problems.reported(bestInformed);
         }
         if (site.hasLeader()) {
             incoming.forEach(problems::link);
@@ -104,18 +104,18 @@ final class ProblemDetector {
         }
     }
 
-    private void reported(PolledStatus speaker) {
-        String errors = String.join(" ", speaker.status().getErrorsList());
+    private void reported(PolledStatus bestInformed) {
+        String errors = String.join(" ", bestInformed.status().getErrorsList());
         if (errors.contains("alarm:NOSPACE")) {
             critical("space", "The alarm NOSPACE blocks writes");
         }
         if (errors.contains("alarm:CORRUPT")) {
             critical("corrupt", "The alarm CORRUPT blocks writes: the members' data differs");
         }
-        Optional.ofNullable(speaker.setup().site())
+        Optional.ofNullable(bestInformed.setup().site())
                 .flatMap(SiteStatus::problem)
                 .ifPresent(text -> critical("link", text));
-        for (SharedPrefix share : speaker.setup().shares()) {
+        for (SharedPrefix share : bestInformed.setup().shares()) {
             if (share.rule() == SharedPrefix.Rule.KEEP && share.conflicts() > 0) {
                 warning(
                         "conflicts",

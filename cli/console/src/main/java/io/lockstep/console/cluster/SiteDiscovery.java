@@ -77,17 +77,21 @@ final class SiteDiscovery {
     }
 
     private SiteMembers siteMembers(long cluster, List<PolledStatus> entries, boolean seeded) {
-        PolledStatus speaker = statuses.values().stream()
+        PolledStatus bestInformed = statuses.values().stream()
                 .filter(each -> each.clusterId() == cluster)
                 .max(BETTER_INFORMED)
                 .orElseThrow();
-        List<MemberEntry> seats = speaker.setup().members().stream()
+        List<MemberEntry> listedMembers = bestInformed.setup().members().stream()
                 .sorted(Comparator.comparing(Member::getName))
                 .limit(MAX_MEMBERS)
                 .map(member -> new MemberEntry(
                         member, polledStatusOf(member, cluster, entries).orElse(null)))
                 .toList();
-        return new SiteMembers(Long.toHexString(cluster), speaker, seats.isEmpty() ? unnamed(entries) : seats, seeded);
+        return new SiteMembers(
+                Long.toHexString(cluster),
+                bestInformed,
+                listedMembers.isEmpty() ? unnamed(entries) : listedMembers,
+                seeded);
     }
 
     /** Returns one entry for each endpoint, for a site whose member list is unknown. */

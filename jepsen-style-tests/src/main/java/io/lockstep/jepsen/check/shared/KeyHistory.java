@@ -50,11 +50,11 @@ final class KeyHistory {
                 operation
                         .known()
                         .versions()
-                        .forEach(seen -> story.apply(seen.key()).saw(operation, seen.value()));
+                        .forEach(seen -> story.apply(seen.key()).addRead(operation, seen.value()));
                 operation
                         .known()
                         .rivals()
-                        .forEach(seen -> story.apply(seen.key()).saw(operation, seen.value()));
+                        .forEach(seen -> story.apply(seen.key()).addRead(operation, seen.value()));
             }
         }
         FinalSiteState.Member first = finalState.members().get(0);
@@ -70,7 +70,7 @@ final class KeyHistory {
         }
     }
 
-    private void saw(Operation operation, @Nullable String value) {
+    private void addRead(Operation operation, @Nullable String value) {
         if (value != null) {
             sightings.computeIfAbsent(value, unseen -> new ArrayList<>()).add(operation);
         }

@@ -95,7 +95,7 @@ public final class NumberedWriteRouter {
         }
     }
 
-    void saw(TicketResponse ticket) {
+    void onTicket(TicketResponse ticket) {
         hasStandbys = ticket.getHasStandbys();
     }
 

@@ -74,7 +74,7 @@ final class WriteBatchSender {
     }
 
     void answered(TicketResponse ticket, BatchResponse answer) {
-        writers.saw(ticket);
+        writers.onTicket(ticket);
         List<NumberedWrite> writes;
         synchronized (this) {
             writes = sequence.open();

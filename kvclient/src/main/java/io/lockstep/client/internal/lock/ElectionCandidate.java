@@ -22,7 +22,7 @@ public final class ElectionCandidate {
 
     private final ManagedLockAcquisition acquisition;
     private final RpcCaller caller;
-    private final LongConsumer saw;
+    private final LongConsumer revisionObserver;
     private final List<LeadershipChangeNotifier> listeners = new ArrayList<>();
 
     /** Identifies the current candidacy, and completes when it is stopped; null while the candidate is stopped. */
@@ -34,12 +34,12 @@ public final class ElectionCandidate {
     private long stops;
 
     /**
-     * @param saw receives the revision of each election that is won
+     * @param revisionObserver receives the revision of each election that is won
      */
-    public ElectionCandidate(ManagedLockAcquisition acquisition, LongConsumer saw) {
+    public ElectionCandidate(ManagedLockAcquisition acquisition, LongConsumer revisionObserver) {
         this.acquisition = acquisition;
         this.caller = acquisition.caller();
-        this.saw = saw;
+        this.revisionObserver = revisionObserver;
     }
 
     public void start() {
@@ -80,39 +80,39 @@ public final class ElectionCandidate {
         return held == null ? CompletableFuture.completedFuture(null) : held.leave();
     }
 
-    private void campaign(CompletableFuture<Void> of) {
-        if (of.isDone()) {
+    private void campaign(CompletableFuture<Void> candidacy) {
+        if (candidacy.isDone()) {
             return;
         }
         CompletableFuture<LockQueueEntry> next = acquisition.start(DurationClamp.FOREVER);
-        if (!adopt(of, next)) {
+        if (!adopt(candidacy, next)) {
             next.cancel(false);
         }
-        next.whenComplete((won, failure) -> {
-            if (won != null) {
-                won(of, won);
+        next.whenComplete((winner, failure) -> {
+            if (winner != null) {
+                onElected(candidacy, winner);
             } else if (!next.isCancelled()) {
-                refused(of, failure);
+                refused(candidacy, failure);
             }
         });
     }
 
-    private synchronized boolean adopt(CompletableFuture<Void> of, CompletableFuture<LockQueueEntry> next) {
-        if (run == of) {
+    private synchronized boolean adopt(CompletableFuture<Void> candidacy, CompletableFuture<LockQueueEntry> next) {
+        if (run == candidacy) {
             campaign = next;
         }
-        return run == of;
+        return run == candidacy;
     }
 
-    private void won(CompletableFuture<Void> of, LockQueueEntry won) {
-        saw.accept(won.seen().revision());
-        if (!announce(of, won)) {
-            won.leave();
+    private void onElected(CompletableFuture<Void> candidacy, LockQueueEntry winner) {
+        revisionObserver.accept(winner.seen().revision());
+        if (!announce(candidacy, winner)) {
+            winner.leave();
             return;
         }
-        won.lost().thenRun(() -> {
-            if (announce(of, null)) {
-                caller.balancer().restart(() -> campaign(of));
+        winner.lost().thenRun(() -> {
+            if (announce(candidacy, null)) {
+                caller.balancer().restart(() -> campaign(candidacy));
             }
         });
     }
@@ -121,10 +121,10 @@ public final class ElectionCandidate {
      * Records that the leadership was won or lost, and notifies the listeners. Returns false if this candidacy was
      * stopped.
      */
-    private boolean announce(CompletableFuture<Void> of, @Nullable LockQueueEntry now) {
+    private boolean announce(CompletableFuture<Void> candidacy, @Nullable LockQueueEntry now) {
         List<LeadershipChangeNotifier> notified;
         synchronized (this) {
-            if (run != of) {
+            if (run != candidacy) {
                 return false;
             }
             reported = null;
@@ -145,17 +145,17 @@ public final class ElectionCandidate {
         return changes ? List.copyOf(listeners) : List.of();
     }
 
-    private void refused(CompletableFuture<Void> of, Throwable failure) {
-        if (isNewFailure(of, failure)) {
+    private void refused(CompletableFuture<Void> candidacy, Throwable failure) {
+        if (isNewFailure(candidacy, failure)) {
             String text = "the latch \"" + acquisition.name().toStringUtf8() + "\" can't campaign, and keeps trying: ";
             RuntimeException report = new IllegalStateException(text + failure.getMessage(), failure);
             caller.listenerExecutor().execute(() -> WatchEventDispatcher.report(report));
         }
-        caller.balancer().schedule(REFUSED_PAUSE_NANOS, () -> campaign(of));
+        caller.balancer().schedule(REFUSED_PAUSE_NANOS, () -> campaign(candidacy));
     }
 
-    private synchronized boolean isNewFailure(CompletableFuture<Void> of, Throwable failure) {
-        if (run != of || acquisition.leases().isClosed() || Objects.equals(reported, failure.getMessage())) {
+    private synchronized boolean isNewFailure(CompletableFuture<Void> candidacy, Throwable failure) {
+        if (run != candidacy || acquisition.leases().isClosed() || Objects.equals(reported, failure.getMessage())) {
             return false;
         }
         reported = failure.getMessage();

@@ -174,7 +174,7 @@ public final class ExactlyOnceTxn {
             if (!mayBeOurs || shown.getModRevision() <= idempotencyKey.seen().getModRevision()) {
                 failed(caller.refusal(Status.Code.NOT_FOUND, NO_LEASE));
             } else {
-                idempotencyKey.saw(shown);
+                idempotencyKey.observe(shown);
                 end(new TxnOutcome(shown.getValue(), shown.getModRevision(), answer));
             }
         }

@@ -58,7 +58,7 @@ public final class IdempotencyKey {
         return Op.get(key);
     }
 
-    void saw(KeyValue stored) {
+    void observe(KeyValue stored) {
         seen = stored;
     }
 }

@@ -44,7 +44,7 @@ final class ResponseBuilder<R> {
     /** How large an answer one attempt at a read may build. A larger answer restarts the read with a higher limit. */
     private enum Extent {
         SHORT,
-        IN_SOME_MEMORY,
+        IN_BOUNDED_MEMORY,
         /** No limit but the heap. Used for point reads, and for transports that can't send an answer in pieces. */
         IN_MEMORY,
         ON_DISK
@@ -104,7 +104,7 @@ final class ResponseBuilder<R> {
 
     private CompletableFuture<R> onPool() {
         boolean maySpool = cost != ReadExecutor.Cost.POINT && call.supportsChunkedResponse();
-        return context.scans().submit(call, () -> attempt(maySpool ? Extent.IN_SOME_MEMORY : Extent.IN_MEMORY));
+        return context.scans().submit(call, () -> attempt(maySpool ? Extent.IN_BOUNDED_MEMORY : Extent.IN_MEMORY));
     }
 
     private CompletableFuture<R> throughFile() {
@@ -119,7 +119,7 @@ final class ResponseBuilder<R> {
         } catch (RuntimeException | Error e) {
             if (e instanceof KvException known && known.error() == KvError.TOO_MANY_REQUESTS) {
                 // Other answers are being built on the heap. A file needs none of it.
-                if (limit == Extent.IN_SOME_MEMORY && sharing != null) {
+                if (limit == Extent.IN_BOUNDED_MEMORY && sharing != null) {
                     return throughFile();
                 }
                 services.admission().report("answer_heap", call.clientId());
@@ -141,7 +141,7 @@ final class ResponseBuilder<R> {
             }
         }
         // Equal reads share an answer on the heap. A lone one saves that copy.
-        boolean alone = extent == Extent.IN_SOME_MEMORY && sharing != null && sharing.isAlone();
+        boolean alone = extent == Extent.IN_BOUNDED_MEMORY && sharing != null && sharing.isAlone();
         RangeRequest plain = alone ? body.plainRange() : null;
         DirectResponse direct = call.directResponse();
         if (plain != null && direct != null && context.directScans().tryAcquire()) {
