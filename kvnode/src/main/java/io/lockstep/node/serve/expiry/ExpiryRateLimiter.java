@@ -4,8 +4,10 @@ import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the rate at which the leader expires leases, and the number of such commands in flight, so that writes
- * continue when many leases expire at once. Not thread-safe; the caller passes in the time.
+ * Limits how many leases the leader expires per second, and how many expiry commands are in flight. These limits let
+ * clients' writes continue when many leases expire at once.
+ *
+ * <p>This class is not thread-safe. It reads no clock, because the caller passes in the current time.
  */
 final class ExpiryRateLimiter {
     /** Leases expire at the same maximum rate as in etcd. */

@@ -17,9 +17,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the lease keep-alives of this member's clients in batches. This is the shell around {@link KeepAliveBatches},
- * and owns its lock. A keep-alive is answered once the leader has applied its renewal. After an unknown outcome a client
- * may simply retry.
+ * Sends the lease keep-alives of this member's clients in batches. {@link KeepAliveBatches} decides how the batches are
+ * formed. This class adds the locking and the clock, and sends the batches.
+ *
+ * <p>A keep-alive is answered once the leader has applied the renewal of its lease. If the outcome of a keep-alive is
+ * unknown, the client can safely retry it.
  */
 public final class KeepAliveBatcher {
     /** Bounds the keep-alives that are in a batch or in flight, and those that wait for a place there. */

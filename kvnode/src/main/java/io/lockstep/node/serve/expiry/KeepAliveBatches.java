@@ -12,11 +12,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups keep-alives into batches, each of which becomes one command. The first keep-alive is sent at once. Those that
- * arrive while a command is in flight share the next one, which is sent when the previous outcome is known or the batch
- * is full. A batch waits at most 50 ms, so that one lost message does not hold up all renewals.
+ * Groups keep-alives into batches. Each batch becomes one command in the Raft log.
  *
- * <p>This class has no threads and no clock. {@link KeepAliveBatcher} is its shell, and lets one thread call at a time.
+ * <p>If no batch is in flight, a keep-alive is sent at once. Keep-alives that arrive while a batch is in flight are
+ * collected in the next batch. That batch is sent when the outcome of the previous batch is known, or when it is full.
+ * It is also sent after waiting for 50 ms, so that one lost message does not delay all renewals.
+ *
+ * <p>This class starts no threads and reads no clock. {@link KeepAliveBatcher} passes in the time, and ensures that
+ * only one thread calls at a time.
  */
 final class KeepAliveBatches {
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

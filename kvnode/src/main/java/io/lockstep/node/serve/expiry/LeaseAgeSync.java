@@ -14,14 +14,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps outages out of the ages of leases, and this member's ages in step with the leader's.
+ * Keeps the lease ages on this member consistent with those on the leader, and excludes outages from them. The
+ * <em>age</em> of a lease is the time since its grant or last renewal. An <em>outage</em> is a period in which no
+ * client could renew a lease.
  *
- * <p>A member can't tell its own absence from an outage of the cluster. After a restart, a pause or a partition its
- * leases look too young, and as the next leader it would expire them late. So after each outage a follower catches up,
- * and asks the leader for the ages. That never ends a lease early: an age belongs to one renewal, and at least that much
- * time has really passed. Without an answer, as from a leader of 0.5.0, the follower keeps its own.
+ * <p>A member cannot tell whether the whole cluster had an outage, or whether only the member itself was unavailable.
+ * After a restart, a pause or a partition, it therefore underestimates the ages. If it then became the leader, it would
+ * expire leases late. To correct this, a follower catches up with the log after each outage, and then asks the leader
+ * for the ages.
  *
- * <p>The clock thread drives this class; calls and answers arrive on any thread.
+ * <p>Adopting the leader's ages never expires a lease early. Each age refers to one specific renewal, and at least that
+ * much time has really passed since the renewal. If the leader does not answer, for example because it runs release
+ * 0.5.0, the follower keeps its own ages.
+ *
+ * <p>The clock thread calls this class periodically. Requests and responses from other members may arrive on any
+ * thread.
  */
 public final class LeaseAgeSync {
     public static final String KIND = "lease-ages";

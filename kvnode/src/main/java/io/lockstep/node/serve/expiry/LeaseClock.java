@@ -15,8 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell around {@link LeaseDeadlines}, with a clock that stands still during outages ({@link OutageDetector}). The
- * apply thread reports grants and renewals, and any thread may ask.
+ * Tracks the remaining time of every lease. This class wraps {@link LeaseDeadlines} with a lock and a clock. The clock
+ * stops during outages, which are periods in which no client could renew a lease ({@link OutageDetector}).
+ *
+ * <p>The apply thread reports grants and renewals to this class. Any thread may query it.
  */
 public final class LeaseClock implements LeaseListener {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseClock.class);

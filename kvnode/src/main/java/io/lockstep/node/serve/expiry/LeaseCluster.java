@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** What leases need from the Raft group and the replicated state. Any thread may call, and no method blocks. */
+/**
+ * The operations that the lease code needs from the Raft group and the replicated state. Any thread may call these
+ * methods, and none of them blocks.
+ */
 public interface LeaseCluster {
     /** The leader that this member is in contact with, even if its own disk or apply thread hangs. */
     Leadership heardLeadership();

@@ -9,13 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Tracks when each lease expires: one TTL after this member applied its grant or last renewal, on its own
- * {@link LeaseClock}. So a new leader may expire a lease late, by as much as it lagged, but never early. A lease loaded
- * after a restart or from a snapshot gets its full TTL again, unless this member has already seen the same renewal; see
- * {@link #backdate}.
+ * Tracks when each lease expires. A lease expires one TTL after this member applied its grant or last renewal, as
+ * measured by this member's own {@link LeaseClock}. A new leader therefore never expires a lease early. It may expire
+ * the lease late, by as much time as it lagged behind when it applied the renewal.
  *
- * <p>Not thread-safe; the caller passes in the time. There is one entry per lease, so the replicated lease table bounds
- * the size.
+ * <p>A lease that is loaded after a restart or from a snapshot starts again with its full TTL, unless this member has
+ * already seen the same renewal. See {@link #backdate} for how an earlier start time is restored.
+ *
+ * <p>This class is not thread-safe, and the caller passes in the current time. It stores one entry per lease, so its
+ * size is limited by the size of the replicated lease table.
  */
 final class LeaseDeadlines {
     /** Caps a TTL at a time that is never reached in practice, so that time differences fit in a long. */

@@ -13,12 +13,19 @@ import java.util.function.Supplier;
 /**
  * Expires leases whose TTL has passed. Only the leader does this.
  *
- * <p>If this leader was stalled, a lease that looks overdue may have been renewed through a newer leader (etcd #15247,
- * #17465: a leader woke up and revoked all leases). So a majority first confirms that this member still leads. By then
- * it has applied every acknowledged renewal, and it checks the lease again. The command names the grant, the renewal
- * count and the term, and is rejected if any of them has changed.
+ * <p>If this leader was stalled, a lease that looks overdue here may have been renewed through a newer leader. In etcd
+ * issues #15247 and #17465, a stalled leader resumed and revoked all leases. To prevent that, a lease is expired in
+ * three steps:
  *
- * <p>The clock thread drives this class; confirmations and results arrive on any thread.
+ * <ol>
+ *   <li>This member asks a majority to confirm that it is still the leader. When the confirmation completes, this
+ *       member has applied every acknowledged renewal.
+ *   <li>It checks again that the lease is overdue.
+ *   <li>It proposes an expiry command, which specifies the lease's grant, the lease's renewal count and the Raft term.
+ *       The command is rejected if any of the three has changed by the time it is applied.
+ * </ol>
+ *
+ * <p>The clock thread calls this class periodically. Confirmations and results may arrive on any thread.
  */
 public final class LeaseExpirer {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);

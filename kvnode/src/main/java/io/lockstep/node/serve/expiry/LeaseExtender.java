@@ -7,9 +7,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell around {@link OutageDetector} and {@link ReconnectGrace}. It shares their evidence with the other members,
- * since any of them may be the next leader. It applies their verdicts to the clock, and logs and counts them. The clock
- * thread drives it.
+ * Extends leases while their holders cannot renew them. {@link OutageDetector} and {@link ReconnectGrace} decide when
+ * an extension is needed. This class supplies their input, applies their decisions to the {@code LeaseClock}, and logs
+ * and counts the extensions. It also sends this member's observations to the other members, because any of them may
+ * become the next leader.
+ *
+ * <p>The clock thread calls this class periodically.
  */
 public final class LeaseExtender {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExtender.class);

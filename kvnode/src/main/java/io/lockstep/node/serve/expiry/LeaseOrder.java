@@ -1,6 +1,9 @@
 package io.lockstep.node.serve.expiry;
 
-/** Sorts lease ids by their remaining time, and then by id. It is a heapsort, which needs no further memory. */
+/**
+ * Sorts lease ids by the remaining time of their leases, and breaks ties by id. It uses heapsort, which needs no
+ * additional memory.
+ */
 final class LeaseOrder {
     private final long[] ids;
     private final long[] remainingNanos;

@@ -9,12 +9,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntConsumer;
 
 /**
- * A priority queue of leases by the time of their next check, in which a lease can also be found by its id.
+ * A priority queue of leases, ordered by the time at which each lease is next checked for expiry. A lease can also be
+ * looked up by its id.
  *
- * <p>Every member holds all leases, so they are kept in primitive arrays: about 64 bytes each, instead of 220 as
- * objects. A lease has a <i>slot</i> from 0 to {@code size() - 1}. A removal moves the last lease into the free slot,
- * and nothing else moves one. A binary heap and a chained hash table refer to the slots. The arrays are split into
- * pages, so growing copies no lease. Not thread-safe.
+ * <p>Every member keeps all leases in memory, so this class stores them in primitive arrays. A lease then takes about
+ * 64 bytes, whereas objects would take about 220 bytes. The arrays are split into pages, so that the queue can grow
+ * without copying any lease.
+ *
+ * <p>The index of a lease in the arrays is its <i>slot</i>, a number from 0 to {@code size() - 1}. A binary heap and a
+ * chained hash table refer to leases by slot. When a lease is removed, the lease in the last slot moves into the freed
+ * slot. No other operation changes the slot of a lease.
+ *
+ * <p>This class is not thread-safe.
  */
 final class LeaseQueue {
     static final int ABSENT = -1;

@@ -3,10 +3,11 @@ package io.lockstep.node.serve.expiry;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 
 /**
- * What this member sees of the replicated log at one moment.
+ * The state of the replicated log, as this member sees it at one moment.
  *
- * @param heardNanos when a leader last sent something to this member
- * @param hasUnappliedEntries whether entries are being written here, or wait to be committed or applied
+ * @param heardNanos the time at which this member last received a message from a leader
+ * @param hasUnappliedEntries whether this member has entries that are still being written, or that are waiting to be
+ *     committed or applied
  */
 public record LogProgress(Leadership leadership, long heardNanos, long appliedIndex, boolean hasUnappliedEntries) {
     /** No lease can be renewed. */

@@ -4,23 +4,34 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures outages: the time in which, as far as this member can tell, nobody could renew a lease.
+ * Measures outages. An <em>outage</em> is a period in which, as far as this member can tell, no client could renew a
+ * lease.
  *
- * <p><b>Problem.</b> A renewal needs a leader and the disks of a majority. If time without them counted, an outage would
- * end the leases of live holders. If each new leader restarted the TTLs, as in etcd, frequent elections would keep a dead
- * holder's lease forever.
+ * <p><b>Problem.</b> A renewal needs a leader, and working disks on a majority of the members. If leases kept aging
+ * while either was missing, an outage would expire the leases of holders that are still alive. etcd restarts all TTLs
+ * whenever a new leader is elected. With that approach, frequent elections would keep the lease of a dead holder alive
+ * forever.
  *
- * <p><b>Rule.</b> The cluster works while this member knows a leader, and either applies entries, or has none to apply
- * and hears the leader. The time between two such observations is an outage, less a tolerance. So a paused process has
- * an outage too. For example, if all disks stop for 7 s while a renewal is written, each lease is extended by 6 s.
+ * <p><b>Rule.</b> This member considers the cluster to be working if it knows a leader and one of these conditions is
+ * true:
  *
- * <p>A follower can't see entries that never reach it, as when a link drops only large packets. So a leader whose entries
- * are pending notifies the followers, which then count them as their own.
+ * <ul>
+ *   <li>The member is applying entries.
+ *   <li>The member has no entries to apply, and is receiving messages from the leader.
+ * </ul>
  *
- * <p><b>Why leases still end.</b> The tolerance always counts, so they age even if every commit is slow. A member that
- * is itself slow or partitioned measures too much, which {@link LeaseAgeSync} corrects.
+ * <p>The time between two observations of a working cluster, minus a tolerance, is an outage. A pause of this process
+ * therefore counts as an outage too. For example, suppose that the tolerance is 1 s, and that all disks stall for 7 s
+ * while a renewal is being written. Each lease is then extended by 6 s.
  *
- * <p>Not thread-safe; the caller passes in the time.
+ * <p>A follower does not know about entries that never reach it, for example when a link drops only large packets. For
+ * this reason, the leader notifies the followers when its entries remain pending. The followers then behave as if they
+ * had pending entries themselves.
+ *
+ * <p><b>Why leases still expire.</b> Leases always age during the tolerance, so they age even if every commit is slow.
+ * A member that is itself slow or partitioned overestimates outages, and {@link LeaseAgeSync} corrects that error.
+ *
+ * <p>This class is not thread-safe, and the caller passes in the current time.
  */
 final class OutageDetector {
     /** A commit may take this long on a slow disk that works. */

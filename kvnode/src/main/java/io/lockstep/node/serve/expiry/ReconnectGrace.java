@@ -3,23 +3,34 @@ package io.lockstep.node.serve.expiry;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds back the expiry of leases while a crowd of holders reconnects.
+ * Delays the expiry of leases while many lease holders reconnect at once. This delay is called the <em>grace
+ * period</em>.
  *
- * <p><b>Problem.</b> When a member is lost, its clients move to the others, and wait their turn for a handshake and a
- * log-in. With thousands of them, the last would lose their leases in our own queues.
+ * <p><b>Problem.</b> When a member fails, its clients connect to the other members, where they queue for a handshake
+ * and a log-in. If there are thousands of clients, the leases of the last ones would expire while they wait in the
+ * server's own queues.
  *
- * <p><b>Rule.</b> For two minutes after a voter was lost or came back, no lease expires while a crowd waits in those
- * queues at any member. No queue shows the clients that have passed it and still have to renew, or that pause before a
- * retry. So the grace continues for as long again as it has been since that change of the voters, within limits. It also
- * continues while holders renew leases whose TTL has passed, because only the grace has saved those. Renewals that are
- * merely late are no evidence: etcd's C++ client always renews one second before the end.
+ * <p><b>Rule.</b> A grace period is possible only during the two minutes after a voter became unreachable or reachable
+ * again. During that time, no lease expires while many clients are waiting in those queues at any member. The grace
+ * period also continues in two other cases:
  *
- * <p>For example, a member stops, and its clients wait for handshakes until second 4. The grace then lasts until second 8.
- * If one of them renews an overdue lease in second 7, it lasts until second 14.
+ * <ul>
+ *   <li>The queues have just emptied. Some clients may have left the queues without having renewed yet, and others may
+ *       be pausing before a retry. The grace period is therefore extended by the time that has passed since the voter's
+ *       reachability changed. This extension is at least 1.5 s and at most 10 s.
+ *   <li>Holders are still renewing leases whose TTL has passed, which shows that the grace period is still saving
+ *       leases. A renewal that arrives shortly before the end of the TTL does not extend the grace period, because
+ *       etcd's C++ client always renews one second before the end.
+ * </ul>
  *
- * <p><b>Why leases still end.</b> No client can begin the two minutes, and no lease outlives its TTL by more than that.
+ * <p>For example, a member stops at second 0, and its clients wait for handshakes until second 4. The grace period then
+ * lasts until second 8. If one of the clients renews an overdue lease at second 7, the grace period lasts until second
+ * 14.
  *
- * <p>Not thread-safe; the caller passes in the time.
+ * <p><b>Why leases still expire.</b> A client cannot start the two minutes, because only a change in the reachable
+ * voters starts them. No lease outlives its TTL by more than two minutes.
+ *
+ * <p>This class is not thread-safe, and the caller passes in the current time.
  */
 final class ReconnectGrace {
     private static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(2);

@@ -22,19 +22,22 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the leader to renew leases, so that a keep-alive needs neither the disk nor the apply thread of a follower. The
- * leader answers with the result that it has applied. A commit would not be enough: an expiry may precede the renewal in
- * the log.
+ * Asks the leader to renew leases, so that a keep-alive does not have to wait for the disk or the apply thread of a
+ * follower. The leader responds only after it has applied the renewal. Responding at the commit would be too early,
+ * because the log may contain the lease's expiry before the renewal.
  *
- * <p>Unlike a write, a renewal may be executed twice. So it is sent again whenever the leader changes or a connection
- * breaks. If the leader declines, the follower proposes the renewal like a write, and waits for its own apply thread. A
- * leader declines if it runs 0.5.0, or if its site may not renew. If the follower has checked outdated permissions, the
- * leader checks them again.
+ * <p>Unlike a write, a renewal can safely be executed twice. This class therefore resends a renewal whenever the leader
+ * changes or a connection breaks.
  *
- * <p>A renewal outlasts an election, because etcd's C++ client stops renewing at its first error. But a member that reaches
- * no other gives up early, so that the client can move in time.
+ * <p>The leader declines the request if it runs release 0.5.0, or if its site is not allowed to renew leases. The
+ * follower then proposes the renewal like an ordinary write, and waits until it has applied the renewal itself. If the
+ * follower checked the user's permissions against an outdated state, the leader checks them again.
  *
- * <p>Any thread may call.
+ * <p>A renewal is retried during an election instead of failing, because etcd's C++ client stops renewing after its
+ * first error. However, a member that cannot reach any other member fails the renewal early, so that the client has
+ * time to switch to another member.
+ *
+ * <p>Any thread may call this class.
  */
 public final class RenewalForwarder {
     public static final String KIND = "renew";

@@ -3,9 +3,11 @@ package io.lockstep.node.serve.expiry;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A condition of which a member notifies all others for as long as it holds. Nothing revokes a notice: it times out, so
- * it also ends with its sender. It has no payload, so it passes a link that drops large packets. Members of 0.6.0 neither
- * send nor read it.
+ * Notifies all other members of a condition, and repeats the notice for as long as the condition is true.
+ *
+ * <p>A notice is never revoked. Instead it times out at the receiver, so it also expires if its sender dies. A notice
+ * has no payload, so it gets through a link that drops large packets. Members that run release 0.6.0 neither send nor
+ * read these notices.
  */
 final class RepeatedNotice {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
