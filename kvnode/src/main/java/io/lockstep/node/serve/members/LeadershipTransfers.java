@@ -9,7 +9,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Handles requests to transfer leadership, and holds each one until its target member leads. */
+/**
+ * Handles requests to transfer leadership. A request is answered once its target member has become the leader, or once
+ * the transfer has failed or timed out.
+ */
 public final class LeadershipTransfers {
     private static final int MAX_WAITING = 64;
 

@@ -19,29 +19,33 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, request by request, how a member that has lost its disk is replaced by a new member at the same address.
- * It has no threads and no clock; one thread at a time calls it.
+ * Decides how a member that has lost its disk is replaced by a new member at the same address. This class starts no
+ * threads and reads no clock. Only one thread may call it at a time.
  *
- * <p><b>Problem.</b> The node must not come back as the old member, whose votes and entries it has forgotten. An
- * operator would remove that member and add another one. An operator would also check that the old member is really
- * gone, and would still add the new one if a crash came in between. This class has to do the same.
+ * <p><b>Problem.</b> A node that has lost its disk must not rejoin as the old member, because it has forgotten that
+ * member's votes and log entries. An operator would remove the old member and add a new one. The operator would first
+ * check that the old member is really gone, and would still add the new member if a crash happened between the two
+ * steps. This class has to do the same automatically.
  *
- * <p><b>Rule.</b> The node repeats its request, and each request causes at most one step:
+ * <p><b>Rule.</b> The node that lost its disk sends a join request repeatedly. Each request causes at most one of these
+ * steps:
  *
  * <ol>
- *   <li>The reply names the old member. The node stores that, and repeats it in all later requests.
- *   <li>The old member is removed, once it has been unreachable for a while, and only if a majority of the other
- *       voters is reachable.
- *   <li>A new member is added. Its id is derived from the old id, so it is added only once, however often the node
- *       asks.
+ *   <li>The reply identifies the old member. The node stores this information, and includes it in all later requests.
+ *   <li>The old member is removed. This happens only after it has been unreachable for some time, and only if a
+ *       majority of the other voters is reachable.
+ *   <li>A new member is added. Its id is derived from the old member's id, so it is added only once, no matter how
+ *       often the node asks.
  * </ol>
  *
- * <p>Then the node joins as any new member does.
+ * <p>The node then joins like any other new member.
  *
- * <p><b>Why it is safe.</b> Each step is a command that a majority commits without the lost member, so that majority
- * has every acknowledged write. Removing a voter that is down never raises the number of members that must run, and the
- * new one counts only once it has caught up. The commands are those of an operator, so members of every release execute
- * them, and the feature level stays as it is.
+ * <p><b>Why it is safe.</b> A majority commits the removal and the addition without the lost member, so that majority
+ * has every acknowledged write. Removing a voter that is down never increases the number of members that must be
+ * running. The new member counts towards the majority only after it has caught up.
+ *
+ * <p>The replacement uses the same commands as an operator would. Members of every release can therefore execute them,
+ * and the cluster's feature level (the set of commands that it may use) does not change.
  */
 public final class LostMemberReplacement {
     /**
@@ -60,8 +64,8 @@ public final class LostMemberReplacement {
     public record ClusterState(List<MemberRecord> members, Set<Long> gone, LongPredicate reaches, int levelInUse) {}
 
     /**
-     * Records since when a lost member has been unreachable, as seen at each request of the node that wants to replace
-     * it. The nonce identifies that node.
+     * Records since when a lost member has been unreachable. Reachability is checked at each request of the node that
+     * wants to replace the member. The nonce identifies that node.
      */
     private record Absence(long nonce, long sinceNanos) {}
 

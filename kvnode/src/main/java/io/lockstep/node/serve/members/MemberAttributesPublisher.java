@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes this member's client URLs and supported feature level in the member list. Retries until the command has
- * been applied.
+ * Publishes this member's client URLs in the replicated member list, together with the highest feature level (set of
+ * commands) that the member supports. It does so by proposing a command, and retries until the command has been
+ * applied.
  */
 public final class MemberAttributesPublisher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAttributesPublisher.class);

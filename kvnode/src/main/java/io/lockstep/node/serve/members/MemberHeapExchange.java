@@ -16,11 +16,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Learns the {@link MemberHeaps}. A heap changes only with a restart. So after its start, a member sends its size to
- * each other one until that answers with its own. The sizes are saved, because a member that is down must later hold
- * what was added meanwhile. Members of releases up to 0.6.0 report nothing, and limit only their own calls.
+ * Exchanges heap sizes with the other members, and provides them as {@link MemberHeaps}. The sizes are used to limit
+ * the data that every member must keep in memory, such as leases.
  *
- * <p>The clock thread ticks, and event loops bring questions and answers. They share the lock.
+ * <p>A member's heap size changes only when the member restarts. After starting, a member therefore sends its size to
+ * each other member, and repeats this until that member responds with its own size.
+ *
+ * <p>The received sizes are saved to disk. The size of a member that is down still matters, because that member must
+ * later have enough memory for everything that was added in its absence. Members that run release 0.6.0 or older do not
+ * report a size, and apply a limit only to the calls that they receive themselves.
+ *
+ * <p>The clock thread calls this class periodically, and event loops deliver requests and responses. All of these
+ * threads synchronize on this object.
  */
 public final class MemberHeapExchange {
     public static final String KIND = "heap";

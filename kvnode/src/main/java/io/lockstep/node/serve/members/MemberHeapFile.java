@@ -15,7 +15,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the other members' sizes across restarts: a line for each, with its hexadecimal id, its heap and its limit. */
+/**
+ * Stores the memory sizes of the other members in a file, so that they survive a restart. The file has one line per
+ * member, which contains the member's id in hexadecimal, its heap size and its memory limit.
+ */
 public final class MemberHeapFile {
     private static final Logger LOG = LoggerFactory.getLogger(MemberHeapFile.class);
 

@@ -5,7 +5,7 @@ import io.lockstep.node.base.admission.MemberHeaps;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** The sizes that a member reports to the others: its heap and its memory limit. */
+/** The heap size and the memory limit that a member reports to the other members. */
 public record MemberMemory(long heapBytes, long limitBytes) {
     private static final int ENCODED_BYTES = 2 * Long.BYTES;
 

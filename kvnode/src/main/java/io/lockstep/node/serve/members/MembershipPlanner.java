@@ -12,18 +12,19 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**
- * Finds the next step that brings Raft's configuration closer to the member list, such as adding a learner. It is a
- * pure function, so every leader finds the same step. Each step is safe by itself, and a new leader can continue after
- * any of them.
+ * Finds the next step that brings Raft's configuration closer to the replicated member list, such as adding a learner.
+ * The planner is a pure function, so every leader finds the same step for the same input. Each step is safe by itself,
+ * and a new leader can continue after any step. The steps follow these rules:
  *
  * <ul>
- *   <li>A new voter first receives the log as a learner, and gets its vote once it has caught up. Until then it does
- *       not count for the majority.
- *   <li>A new member receives nothing until its node has asked to join and was accepted ({@code claimed_by}).
- *   <li>One voter changes at a time. The leader is removed only after another member has taken over. A voter is removed
- *       only while a majority of the other voters is reachable.
- *   <li>A member that leaves stays in the list until it has left Raft's configuration, because its vote may be needed
- *       to commit that change.
+ *   <li>A new voter first receives the log as a learner, and becomes a voter once it has caught up. Until then it does
+ *       not count towards the majority.
+ *   <li>The leader sends nothing to a new member until the member's node has asked to join and has been accepted. The
+ *       field {@code claimed_by} of the member's record shows that this has happened.
+ *   <li>Only one voter is added or removed at a time. The leader is removed only after another member has taken over
+ *       leadership. A voter is removed only while a majority of the other voters is reachable.
+ *   <li>A member that is being removed stays in the member list until it has left Raft's configuration, because its
+ *       vote may be needed to commit that configuration change.
  * </ul>
  */
 final class MembershipPlanner {

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles Raft's configuration with the replicated member list while this member leads. It makes the changes that
- * {@link MembershipPlanner} chooses, one at a time.
+ * Reconciles Raft's configuration with the replicated member list while this member is the leader. It executes the
+ * steps that {@link MembershipPlanner} chooses, one at a time.
  */
 public final class MembershipReconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipReconciler.class);

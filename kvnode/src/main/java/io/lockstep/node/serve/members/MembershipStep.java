@@ -4,7 +4,10 @@ import io.lockstep.node.raft.MemberChange;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.proto.log.AdvanceMember;
 
-/** One action of the leader that brings Raft's configuration closer to the member list. Its text is for the log. */
+/**
+ * One action of the leader that brings Raft's configuration closer to the replicated member list. The string form of a
+ * step is used in log messages.
+ */
 public sealed interface MembershipStep {
     /** There is nothing to do: list and configuration agree, or a member is unreachable or still catching up. */
     record Nothing() implements MembershipStep {}

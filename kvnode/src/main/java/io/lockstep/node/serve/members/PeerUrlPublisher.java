@@ -17,14 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes this member's peer URLs in the member list, in the two cases that need no operator:
+ * Updates this member's peer URLs in the replicated member list. It does so only in the two cases that need no decision
+ * by an operator:
  *
  * <ul>
- *   <li>A bootstrap, a restore and a replacement list only a member's main URL, so the member adds its others.
- *   <li>A member that was allowed to do without TLS now runs with it. It changes its URLs to https, which ends that exception.
+ *   <li>After a bootstrap, a restore or the replacement of a lost member, the list contains only the member's main URL.
+ *       The member then adds its other URLs.
+ *   <li>A member that was allowed to run without TLS now runs with TLS. The member then changes its URLs to https,
+ *       which ends its exemption from TLS.
  * </ul>
  *
- * Other differences are left alone, because the settings may be older than an operator's update.
+ * <p>Any other difference between the node's settings and the list is left unchanged, because an operator may have
+ * updated the list after the settings were written.
  */
 public final class PeerUrlPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(PeerUrlPublisher.class);

@@ -1,8 +1,12 @@
 /**
- * Makes Raft's configuration follow the replicated member list. The list is authoritative: a change of members is first
- * committed as a command. The leader then changes Raft's configuration to match, in small steps ({@code MembershipPlanner}),
- * and records each step with another command. If the leader is lost in between, the next leader compares the list with
- * the configuration and continues. {@code MembershipReconciler} has a thread of its own; {@code wiring} connects it with the
+ * Keeps Raft's configuration consistent with the replicated member list, which is the source of truth.
+ *
+ * <p>A membership change is first committed as a command that changes the list. The leader then changes Raft's
+ * configuration to match, in small steps that {@code MembershipPlanner} chooses, and records its progress with further
+ * commands. If the leader fails partway through, the next leader compares the list with the configuration and
+ * continues.
+ *
+ * <p>{@code MembershipReconciler} executes the steps on its own thread. The package {@code wiring} connects it to the
  * Raft group.
  */
 @NullMarked
