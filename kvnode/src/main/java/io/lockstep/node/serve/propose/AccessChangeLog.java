@@ -14,8 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the changes of users, roles, members and sites that this member proposes. No line is ever left out in favour of
- * a count, because only root and the cluster itself get this far. Any thread may call.
+ * Logs the changes to users, roles, members and sites that this member proposes. Every change gets its own log lines,
+ * which are never suppressed or summarized as a count. No rate limit is needed, because only requests from the root
+ * user and from the cluster itself reach this class.
+ *
+ * <p>Any thread may call this class.
  */
 public final class AccessChangeLog {
     /** The logger of all security events, so that an operator can filter or route them by one name. */

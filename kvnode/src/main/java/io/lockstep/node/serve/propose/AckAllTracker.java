@@ -17,17 +17,22 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets {@code ack=all} writes wait until the other members have applied them too.
+ * Delays the response to an {@code ack=all} write until the other members have applied the write too.
  *
- * <p>This node asks a member only while a write is waiting for it, one call at a time, and for the lowest index that
- * any write needs. The member answers as soon as it has applied that index. So a write costs one round trip, without
- * polling.
+ * <p>This node asks another member for its applied index only while a write is waiting for that member. At most one
+ * such request per member is in flight, and it specifies the lowest index that any waiting write needs. The member
+ * responds as soon as it has applied that index. A write therefore costs one round trip, and no polling is needed.
  *
- * <p>The write is already committed, so it never fails here. It is answered with the ids of the missing members when
- * its deadline passes, when they have all been silent for two election timeouts, or at once if too many writes are
- * waiting.
+ * <p>A waiting write is already committed, so it never fails in this class. Instead, its response lists the ids of the
+ * members that have not confirmed it. That response is sent in any of these cases:
  *
- * <p>Any thread may call.
+ * <ul>
+ *   <li>The write's deadline passes.
+ *   <li>None of the missing members has responded for two election timeouts.
+ *   <li>Too many writes are already waiting. The write is then answered at once.
+ * </ul>
+ *
+ * <p>Any thread may call this class.
  */
 public final class AckAllTracker implements AutoCloseable {
     /** Asks another member for its applied index. */

@@ -1,14 +1,20 @@
 package io.lockstep.node.serve.propose;
 
 /**
- * Limits the number of admitted calls to about as many as this node can answer within a second.
+ * Limits the number of write calls in progress to about as many as this node can answer within one second.
  *
- * <p>Admitting more would not raise throughput. Calls would only wait longer and eventually miss their deadlines, and
- * the node would work on commands whose callers have given up. So the limit shrinks while the mean wait is above a
- * second, and grows while it is below half a second and calls have to wait for admission.
+ * <p>Admitting more calls would not increase throughput. The calls would only wait longer and eventually miss their
+ * deadlines, and the node would work on commands whose callers have given up. The limit therefore adapts to the mean
+ * time that an admitted call waits for its result:
  *
- * <p>The delay of far links and slow disks does not count as waiting, because fewer calls would not shorten it. A low
- * limit does not outlast its cause: it returns to its initial value under light load too, and at once under a new leader.
+ * <ul>
+ *   <li>The limit shrinks while the mean wait is above one second.
+ *   <li>The limit grows while the mean wait is below half a second and other calls are queued for admission.
+ * </ul>
+ *
+ * <p>The latency of long-distance links and slow disks is subtracted from the wait, because admitting fewer calls would
+ * not reduce that latency. The limit does not stay low after an overload has ended. It returns to its initial value
+ * even under a light load, and does so immediately when a new leader is elected.
  */
 final class AdaptivePendingLimit {
     static final int MIN = 64;
@@ -34,7 +40,10 @@ final class AdaptivePendingLimit {
     /** A moving average over about {@link #TARGET_NANOS}. */
     private double resultsPerNano;
 
-    /** The number of results since the start, and the time that their callers waited. A large write counts as several. */
+    /**
+     * The number of results since the node started, and the total time that their callers waited. A large write counts
+     * as several results.
+     */
     record Results(long count, long waitedNanos) {
         static final Results NONE = new Results(0, 0);
 

@@ -3,12 +3,16 @@ package io.lockstep.node.serve.propose;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Estimates how long an entry takes to be committed if it waits behind no other: the delay of the links and disks.
+ * Estimates the <em>base round</em>: how long a log entry takes to be committed if it does not have to wait for other
+ * entries. This time is the latency of the network links and the disks. A <em>round</em> is the time from sending an
+ * entry until its commit.
  *
- * <p>The shortest round is a good estimate until a link or a disk becomes slower. Long rounds alone do not prove that,
- * because a full {@link SendWindow} lengthens them too. If they raised the estimate, the window would grow and lengthen
- * them further. So after a series of long rounds the window drains, and the next entry is a <em>probe</em>, whose round
- * replaces the estimate.
+ * <p>The shortest observed round is a good estimate until a link or a disk becomes slower. Long rounds alone do not
+ * prove such a slowdown, because rounds also get longer when the {@link SendWindow} is full. If long rounds raised the
+ * estimate, the window would grow, which would make the rounds longer still.
+ *
+ * <p>After a series of long rounds, the sender therefore waits until no entry is in flight. The next entry is a
+ * <em>probe</em>, and its round becomes the new estimate.
  */
 final class BaseRoundTime {
     /** A round may be this much longer merely because the CPUs are busy. */

@@ -4,7 +4,11 @@ import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.log.CommandOrBuilder;
 
-/** Decides which commands every member can execute; only those may enter the log. Thread-safe and cheap. */
+/**
+ * Decides whether every member can execute a command, which is required before the command may enter the log. The
+ * decision is based on the cluster's feature level, a number that identifies the set of commands that the cluster may
+ * use. The methods are thread-safe and cheap to call.
+ */
 @FunctionalInterface
 public interface FeatureLevelGate {
     /** The cluster's feature level, according to the state that this node has applied. */

@@ -11,14 +11,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's answers to the latest requests of each follower, in the newest term. {@link ProposalForwarder} explains
- * their use.
+ * Stores the leader's responses to the most recent requests that each follower has forwarded in the newest term. A
+ * follower that has lost a response can then query the outcome of its request. {@link ProposalForwarder} describes the
+ * protocol.
  *
- * <p>A request and the query for its outcome may arrive in either order, and the first decides. If that is the query,
- * the request is cancelled. The table forgets only numbers below all that it holds, and older terms. It refuses such
- * requests and calls their outcome unknown, so forgetting never undoes a decision.
+ * <p>A request and the query for its outcome may arrive in either order, and whichever arrives first determines the
+ * outcome. If the query arrives first, the request is cancelled.
  *
- * <p>The methods are synchronized, because a follower's old and new connection may have different event loops.
+ * <p>Each follower numbers its requests. The table evicts only a follower's lowest-numbered requests, and requests of
+ * older terms. If such an old request arrives, the table refuses it. If a query for it arrives, the table reports the
+ * outcome as unknown. An eviction therefore never reverses an outcome that was already determined.
+ *
+ * <p>The methods are synchronized, because a follower's old connection and its new connection may be served by
+ * different event loops.
  */
 final class ForwardOutcomeTable {
     /** Several times as many as a follower has in flight. */

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The commands that a follower has forwarded to this leader in one request. The answer carries only the outcome of the
- * log entry. The follower's clients get their results once the follower has applied that entry.
+ * The commands that a follower has forwarded to this leader in one request. The leader's response contains only the
+ * outcome of the log entry, such as whether it was committed, and not the results of the commands. The follower's
+ * clients receive their results once the follower has applied that entry itself.
  */
 final class ForwardedCommands extends Proposal {
     private static final ByteString ACCEPTED = encode(Outcome.TAKEN);

@@ -13,22 +13,23 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command of this node that waits for its result.
+ * A command that this node has proposed, and whose caller is waiting for the result.
  *
- * <p>A leader may be lost while a command is in flight. The command must then be neither forgotten nor executed twice.
- * So it is handed to a leader in an {@link Attempt}, which is bound to that leader's term and ends in one of three
- * ways:
+ * <p>The leader may fail while the command is in flight. The command must then be neither forgotten nor executed twice.
+ * To ensure this, each submission of the command to a leader is an {@link Attempt}, which is valid only in that
+ * leader's term. An attempt ends in one of three ways:
  *
  * <ul>
- *   <li>The result arrives: this node has applied the command.
- *   <li>The leader answers that it did not append the command.
- *   <li>This node applies an entry of a later term. The terms of a log never decrease (Raft §5.3), so the command is
- *       not in the log and will never be.
+ *   <li>This node applies the command, which produces the result.
+ *   <li>The leader responds that it did not append the command.
+ *   <li>This node applies an entry of a later term without having applied the command. Terms never decrease along a log
+ *       (Raft §5.3), so the command is not in the log, and this attempt can never add it.
  * </ul>
  *
- * <p>In the last two cases, the command returns to the queue. Several threads may see an attempt end. Each tries a
- * compare-and-set on {@link #state}, and only the winner acts. So a command is resent only if it certainly was not
- * executed, and is reported as failed only if it certainly never will be.
+ * <p>In the last two cases, the command returns to the send queue. Several threads may notice at the same time that an
+ * attempt has ended. Each of them tries a compare-and-set on {@link #state}, and only the thread that succeeds acts. As
+ * a result, a command is resent only if it certainly was not executed, and is reported as failed only if it certainly
+ * never will be executed.
  */
 final class PendingCall extends Proposal {
     final long counter;
@@ -56,10 +57,13 @@ final class PendingCall extends Proposal {
     /**
      * The caller that waits for the command.
      *
-     * @param executor notifies the caller, because the threads that learn the outcome must not run callers' code
-     * @param maxExtensionNanos by how much long commands may postpone the deadline, once the command is sent
-     * @param accepted completes once the leader has the command; null unless the write is {@code ack=accepted}. From
-     *     then on the command is never resent, because it could overwrite the caller's later write to the same key
+     * @param executor the executor on which the caller is notified, because the threads that learn the outcome must not
+     *     run the caller's code
+     * @param maxExtensionNanos the most by which the deadline is postponed if this node is busy applying long-running
+     *     commands after the command was sent
+     * @param accepted completes once the leader has the command; null unless the write is {@code ack=accepted}. After
+     *     it has completed, the command is never resent, because a resent command could overwrite the caller's later
+     *     write to the same key
      */
     record Caller(
             Executor executor,

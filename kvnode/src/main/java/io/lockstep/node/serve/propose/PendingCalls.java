@@ -10,11 +10,12 @@ import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of this node whose commands have no result yet. A call whose caller has given up stays for a while if its
- * command is in flight: the cluster still has that work to do, so the call still counts towards the limits.
+ * Tracks the calls on this node whose commands have no result yet. If a caller gives up while its command is in flight,
+ * the call remains here for some time. The cluster still has to process the command, so the call still counts towards
+ * the limits on pending writes.
  *
- * <p>Callers add calls, and the apply thread removes those that have a result. The node's clock ends calls whose time
- * is up, and removes them.
+ * <p>The proposing threads add calls. The apply thread removes a call when it has the call's result. The clock thread
+ * fails and removes calls that have timed out.
  */
 final class PendingCalls {
     /** How long past its deadline an accepted write is still tracked, so that its outcome can be counted. */

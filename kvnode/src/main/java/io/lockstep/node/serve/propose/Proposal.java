@@ -5,7 +5,10 @@ import io.lockstep.node.serve.propose.PendingCall.Attempt;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import java.nio.ByteBuffer;
 
-/** An item in the {@link SendQueue}: one of this node's commands, or the commands of one forwarded request. */
+/**
+ * An item in the {@link SendQueue}. It is either one command that this node has proposed, or all the commands that a
+ * follower has forwarded in one request.
+ */
 abstract sealed class Proposal permits PendingCall, ForwardedCommands {
     final int bytes;
     /** The feature level that every member must support to execute these commands. */

@@ -14,8 +14,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The commands of one log entry, or of one request to the leader. They stay in queue order, because a caller may send a
- * second write as soon as its first is accepted. A new leader appends an empty batch to announce its term.
+ * The commands that are sent together, either in one log entry or in one request from a follower to the leader.
+ *
+ * <p>The commands keep the order that they had in the queue. The order matters because an {@code ack=accepted} caller
+ * may send a second write as soon as the leader has received its first write. A batch can also be empty: a new leader
+ * appends an empty batch to announce its term.
  */
 final class ProposalBatch {
     /** First byte of every log entry; {@code CommandBatch} follows. */
@@ -30,8 +33,9 @@ final class ProposalBatch {
     private long timeMillis;
 
     /**
-     * The facts that {@link SendQueue} needs when a batch is no longer in flight. The queue may process that event much
-     * later. If the event held the batch itself, the results of its commands would stay in memory until then.
+     * The data that {@link SendQueue} needs when it is notified that a batch is no longer in flight. The queue may
+     * process that notification much later. If the notification referred to the batch itself, the results of the
+     * batch's commands would stay in memory until then.
      *
      * @param windowBytes the bytes in flight just after this batch was sent
      */

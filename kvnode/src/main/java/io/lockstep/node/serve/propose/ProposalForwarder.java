@@ -12,26 +12,32 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The follower's side of the write path: forwards this node's commands to the leader over the peer port.
+ * The follower's side of the write path. It forwards this node's commands to the leader over the peer port.
  *
- * <p><b>Problem.</b> If the connection breaks before the answer, the request may be appended, lost, or still on its
- * way. While the leader lives, no new term decides that, and the calls would wait for their deadlines.
+ * <p><b>Problem.</b> If the connection breaks before the response arrives, the follower does not know whether its
+ * request was appended, was lost, or is still in transit. A new term would resolve this, but no new term begins while
+ * the leader is alive. The calls would then wait until their deadlines.
  *
- * <p><b>Rule.</b> Each request has a unique {@link ForwardId}, and is sent once. After a break, the follower queries the
- * leader for its outcome. It requeues the commands only if the answer is FAILED.
+ * <p><b>Rule.</b> Each request has a unique {@link ForwardId}, and is sent only once. After a connection breaks, the
+ * follower queries the leader for the outcome of the request. The follower requeues the commands only if the leader
+ * responds with FAILED.
  *
  * <p><b>Why no command is executed twice.</b>
  *
  * <ol>
- *   <li>Only the leader of the request's term can append it. That is a single process, since a restarted member needs
- *       a new term to lead. Any other process answers the query with UNKNOWN.
- *   <li>That process records each request in its {@link ForwardOutcomeTable} before it queues it. If the request is
- *       there, the query gets the request's own answer, which is FAILED only if it is never appended.
- *   <li>Otherwise the table cancels the request before it answers FAILED, and refuses it if it still arrives. If the
- *       table may have forgotten the request, it answers UNKNOWN.
- *   <li>A failure of the query itself says nothing about the request, and requeues nothing. That covers leaders up to
- *       0.6.0, which record nothing and have no handler for the query.
- *   <li>A later term may requeue the same command at the same time. {@link PendingCall} lets only one of the two win.
+ *   <li>Only the leader of the request's term can append the request. That leader is a single process, because a member
+ *       that has restarted needs a new term to become the leader. Any other process responds to the query with UNKNOWN.
+ *   <li>The leader records each request in its {@link ForwardOutcomeTable} before it queues the request. If the table
+ *       contains the request, the query receives the same response as the request itself. That response is FAILED only
+ *       if the request will never be appended.
+ *   <li>If the table does not contain the request, the leader records the request as cancelled before it responds with
+ *       FAILED. It refuses the request if it arrives later. If the table may have evicted the request, the leader
+ *       responds with UNKNOWN instead.
+ *   <li>If the query itself fails, the follower has learned nothing about the request, and requeues nothing. This case
+ *       includes leaders that run release 0.6.0 or older, which do not record requests and have no handler for the
+ *       query.
+ *   <li>The start of a later term and a FAILED response may both try to requeue the same command at the same time.
+ *       {@link PendingCall} lets only one of them succeed.
  * </ol>
  */
 final class ProposalForwarder {

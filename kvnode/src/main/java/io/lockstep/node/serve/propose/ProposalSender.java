@@ -18,11 +18,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the {@link SendQueue} on a single thread. Callers and Raft threads pass it proposals and events without locking.
- * They wake it only if it will have work to do, because a wake-up costs more than a command.
+ * Runs the {@link SendQueue} on a single thread, which is called the sender thread. Callers and Raft threads pass
+ * proposals and events to that thread without locking. They wake the thread only if it will have work to do, because a
+ * wake-up costs more than processing a command.
  *
- * <p>It borrows an event loop of the peer port, which writes to the other members anyway. With a thread of its own,
- * each batch would cost another wake-up.
+ * <p>The sender thread is one of the event loops of the peer port, which write to the other members anyway. A dedicated
+ * thread would cost one more wake-up for each batch.
  */
 final class ProposalSender {
     private final ReplicatedLog replication;

@@ -28,12 +28,13 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * The start of the write path: gives a command an origin, and passes it to the {@link ProposalSender} once
- * {@link WriteAdmission} allows. The call waits, without blocking a thread, until this node has applied the command and its effect is
- * visible.
+ * The entry point of the write path. The proposer tags each command with a unique <em>origin</em>, by which it later
+ * finds the call that the result belongs to. Once {@link WriteAdmission} admits the command, the proposer passes it to
+ * the {@link ProposalSender}. The call then waits, without blocking a thread, until this node has applied the command
+ * and its effect is visible to reads.
  *
- * <p>Any thread may call. Results arrive on the apply thread, which hands them to the callers' executors, in one task
- * per executor.
+ * <p>Any thread may call this class. Results arrive on the apply thread, which hands them to the callers' executors.
+ * All results of a batch that go to the same executor are delivered in one task.
  */
 public final class Proposer implements AutoCloseable {
     private final Origin origin;

@@ -4,7 +4,7 @@ import io.lockstep.node.base.admission.MemoryPlan;
 import java.time.Duration;
 
 /**
- * Bounds of the write path.
+ * The limits of the write path.
  *
  * @param electionTimeout determines how long a call waits for a leader: see
  *     {@link io.lockstep.node.error.LeaderPatience}
@@ -16,9 +16,11 @@ public record ProposerLimits(Admission admission, Sending sending, Duration elec
     /**
      * The limits of {@link WriteAdmission}.
      *
-     * @param maxCalls how many calls may wait, and the highest value of the {@link AdaptivePendingLimit}
-     * @param maxBytes the total size of the waiting commands; the admitted ones may have a third of it
-     * @param maxApplyLagEntries the number of entries that are durable in this node's log but not applied yet
+     * @param maxCalls how many calls may wait for admission. It is also the highest value of the
+     *     {@link AdaptivePendingLimit}
+     * @param maxBytes the limit on the total size of the commands that wait for admission. The admitted commands are
+     *     limited to a third of this size
+     * @param maxApplyLagEntries how many entries may be durable in this node's log without being applied yet
      */
     public record Admission(int maxCalls, long maxBytes, long maxApplyLagEntries) {
         public Admission {
@@ -30,9 +32,9 @@ public record ProposerLimits(Admission admission, Sending sending, Duration elec
      * The limits on commands that are queued for the log or in flight.
      *
      * @param maxForwardedBytes the total size of the forwarded commands that this leader has not answered yet
-     * @param maxQueueWait how long a command may stay queued while a leader is available, in addition to
-     *     {@link SendWindow#delayNanos}; after that it is refused with {@code TOO_MANY_REQUESTS} once only as much
-     *     time is left until its deadline
+     * @param maxQueueWait how long a command may stay queued while a leader is available. {@link SendWindow#delayNanos}
+     *     is added to this time. A command that has waited longer than the sum is refused with
+     *     {@code TOO_MANY_REQUESTS} as soon as the time until its deadline is no more than that sum
      * @param maxBatchBytes the size of the commands in one log entry, unless a single command is larger
      * @param maxEntriesInFlight the number of entries handed to the log and not yet committed: see {@link SendWindow}
      */

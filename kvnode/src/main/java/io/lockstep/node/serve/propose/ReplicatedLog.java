@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** What the write path needs from the Raft group. */
+/** The operations that the write path needs from the Raft group. */
 public interface ReplicatedLog {
     /** The leader as this node knows it. Must be cheap, because it is called before every batch. */
     Leadership leadership();

@@ -13,14 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue in front of the log. It decides when commands are sent, packs them into entries, and refuses those that
- * can't be committed in time.
+ * Queues commands before they enter the log. It decides when commands are sent, packs them into log entries, and
+ * refuses commands that cannot be committed before their deadlines.
  *
- * <p>One entry per command would cost one fsync per command. So under load, the commands that accumulate while the
- * {@link SendWindow} is closed share the next entry. Without load a command is sent at once.
+ * <p>Using one entry per command would cost one fsync per command. Under load, commands therefore accumulate here while
+ * the {@link SendWindow} allows no further entry in flight, and then share the next entry. On an idle node, a command
+ * is sent at once.
  *
- * <p>Pure: no threads, no clock, no I/O. The {@link ProposalSender} calls it with the time and reports what happened to each
- * batch.
+ * <p>This class starts no threads, reads no clock and does no I/O. The {@link ProposalSender} passes in the time, and
+ * reports the outcome of each batch.
  */
 final class SendQueue {
     /** How long sending pauses after a batch is refused, and how often the sender rechecks a non-empty queue. */

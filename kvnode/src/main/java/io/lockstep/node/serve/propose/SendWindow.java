@@ -5,29 +5,35 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the entries in flight: those handed to the log and not yet committed.
+ * Limits the log entries that are in flight, which means handed to the log but not yet committed.
  *
- * <p><b>Problem.</b> An entry in flight can't be withdrawn. With too much in flight, a slow log makes callers wait for
- * seconds when the queue could have refused them, and on a slow link heartbeats are delayed until another leader is
- * elected. With too little, the log is idle between entries. And each entry, however small, costs every member an fsync
- * and a round of messages.
+ * <p><b>Problem.</b> An entry that is in flight cannot be withdrawn. If too much is in flight and the log is slow,
+ * callers wait for seconds, although the queue could have refused their commands. On a slow link, too much data in
+ * flight also delays heartbeats until another leader is elected. If too little is in flight, the log is idle between
+ * entries. In addition, even the smallest entry costs every member an fsync and an exchange of messages.
  *
- * <p><b>Bytes.</b> A round is the time from sending an entry to its commit. Far links and slow disks make even a lone
- * entry's round long ({@link BaseRoundTime}), which is no sign of congestion. So the window holds as many bytes as the
- * log commits in two base rounds plus 200 ms. Each entry measures that rate: during its round, the log has committed
- * what was in flight when it was sent. So a fast log is kept busy at any distance, and no entry waits long in a slow one.
+ * <p><b>Limit on bytes.</b> A <em>round</em> is the time from sending an entry until its commit. The <em>base
+ * round</em> is the round of an entry that waits for no other entry ({@link BaseRoundTime}). Long-distance links and
+ * slow disks make the base round long, but that does not indicate congestion. The window therefore allows as many bytes
+ * in flight as the log commits in two base rounds plus 200 ms. This keeps a fast log busy at any distance, and keeps
+ * entries from waiting long in a slow log.
  *
- * <p><b>Entries.</b> If rounds are short, two entries may be
- * in flight, and the second must be at least half as large as the first. Otherwise its commands wait for the round to
- * end and share the next entry. That wait is too long if members are far apart. So if the base round takes 6 ms or
- * more, one entry of any size is allowed for each 2 ms of it.
+ * <p>Every entry provides a measurement of the commit rate. During the entry's round, the log has committed all bytes
+ * that were in flight when the entry was sent.
  *
- * <p><b>Little CPU.</b> Waiting for CPU time lengthens rounds too, and more entries would need more of it. So small commands
- * then wait for the entry in flight, however long its round is.
+ * <p><b>Limit on entries.</b> If rounds are short, two entries may be in flight, and the second must be at least half
+ * as large as the first. If too few commands are queued for that, they wait until the first entry is committed, and
+ * then share the next entry. That wait would be too long if the members are far apart. So if the base round is 6 ms or
+ * longer, the window allows one entry of any size for every 2 ms of the base round.
  *
- * <p><b>Example.</b> A log commits 10 MiB/s, and a round takes 1 ms. Then 2 MiB may be in flight, in entries of up to
- * 512 KiB. While an entry of 16 KiB is in flight, the next is sent as soon as 8 KiB are queued, or when the first is
- * committed. If a round takes 40 ms, 2.8 MiB and 20 entries may be in flight, and each command is sent at once.
+ * <p><b>CPU shortage.</b> Waiting for CPU time also makes rounds longer, and sending more entries would need even more
+ * CPU time. While CPU time is short, small commands therefore wait until the entry in flight is committed, no matter
+ * how long its round takes.
+ *
+ * <p><b>Example.</b> Suppose that the log commits 10 MiB/s, and that a round takes 1 ms. Then 2 MiB may be in flight,
+ * in entries of up to 512 KiB. While an entry of 16 KiB is in flight, the next entry is sent as soon as 8 KiB are
+ * queued, or when the first entry is committed. If a round takes 40 ms instead, 2.8 MiB and 20 entries may be in
+ * flight, and each command is sent at once.
  */
 final class SendWindow {
     /** The smallest window. The measured rate says little at light load, or if a slow disk writes in large batches. */

@@ -15,17 +15,22 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a command may enter the {@link SendQueue}. That queue knows no clients, so it is kept short, and the rest of
- * a herd waits here. There are three budgets, so that an overload of writes ends no lease and blocks no lock:
+ * Decides when a command may enter the {@link SendQueue}. The send queue does not distinguish between clients, so it is
+ * kept short. During a burst, the remaining writes wait here instead.
+ *
+ * <p>Commands are admitted from three separate budgets, so that an overload of writes neither causes leases to expire
+ * nor keeps clients from releasing locks:
  *
  * <ul>
- *   <li>Clients' writes share the {@link AdaptivePendingLimit}. A large write counts as several.
- *   <li>Log-ins and small writes that free something fall back on a reserve.
- *   <li>The node's own commands, which include the batches of keep-alives, never wait. Their senders limit and repeat them,
- *       and a standby's must stay in order.
+ *   <li>Ordinary writes of clients share the {@link AdaptivePendingLimit}. A large write counts as several writes.
+ *   <li>Log-ins and small writes that release something, such as a lease or a lock's key, use a reserve if the first
+ *       budget is exhausted.
+ *   <li>The node's own commands, which include the batches of keep-alives, never wait here: they are admitted or
+ *       refused at once. The components that send these commands limit and retry them, and the commands of a standby
+ *       site must stay in order.
  * </ul>
  *
- * <p>Any thread may call.
+ * <p>Any thread may call this class.
  */
 final class WriteAdmission {
     static final int RESERVED = 256;
@@ -49,10 +54,10 @@ final class WriteAdmission {
     private volatile Load load;
 
     /**
-     * What the write path can take at the moment.
+     * How much load the write path can accept at the moment.
      *
      * @param limit how many of the clients' writes may be admitted
-     * @param lost how many more, in place of those whose connection to the leader broke
+     * @param lost how many additional writes may be admitted, to replace those whose connection to the leader broke
      * @param delayNanos see {@link SendWindow#delayNanos}
      * @param applyLags whether the apply thread is too far behind the log
      */

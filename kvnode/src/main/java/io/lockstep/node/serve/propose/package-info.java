@@ -1,8 +1,15 @@
 /**
- * The write path up to the log: {@link io.lockstep.node.serve.propose.Proposer} admits commands and keeps the calls that wait
- * for their results, {@link io.lockstep.node.serve.propose.SendQueue} packs them into entries, and
- * {@link io.lockstep.node.serve.propose.ProposalSender} hands these to this node's log or to the leader. Any thread may propose; one
- * event loop of the peer port sends.
+ * Implements the write path up to the Raft log. A command passes through these classes:
+ *
+ * <ol>
+ *   <li>{@link io.lockstep.node.serve.propose.Proposer} admits the command, and tracks the call until its result
+ *       arrives.
+ *   <li>{@link io.lockstep.node.serve.propose.SendQueue} packs commands into log entries.
+ *   <li>{@link io.lockstep.node.serve.propose.ProposalSender} appends the entries to the log if this node is the
+ *       leader, and otherwise forwards them to the leader.
+ * </ol>
+ *
+ * <p>Any thread may propose a command. All commands are sent by one event loop of the peer port.
  */
 @NullMarked
 package io.lockstep.node.serve.propose;
