@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The peer call by which one member asks for another's applied index. The other member answers once it reaches the
- * requested index, or when the requested wait is over.
+ * The peer RPC with which one member asks for another member's applied index. The request specifies an index and a
+ * maximum wait. The other member responds as soon as it has applied that index, or when the wait is over.
  */
 public final class AppliedIndexRpc {
     private AppliedIndexRpc() {}

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The clocks that a staleness bound needs. */
+/** The clocks that are needed to compute a {@code StalenessBound}. */
 interface ClockSource {
     /** Marks a missing value. No real time or time difference equals it. */
     long UNKNOWN = Long.MIN_VALUE;

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the commit index for a round of reads. On the leader, this means asking a majority to confirm that it still
- * leads. Any other member asks the leader, which costs its reads a round trip.
+ * Finds the commit index for a round of linearizable reads (see {@code ReadRounds}). On the leader, it asks a majority
+ * to confirm that this member is still the leader. On any other member, it asks the leader for the index, which adds
+ * one round trip to the reads.
  */
 public final class CommitIndexQuery implements ReadPositionQuery {
     private final Group group;

@@ -4,9 +4,11 @@ import io.lockstep.node.error.KvException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The waits that a client's read can choose from. {@link ReadGate} implements them; the interface lets the services be
- * tested without a cluster. Any thread may call, and no method blocks. Deadlines are on the clock of
- * {@link System#nanoTime}.
+ * Lets a client's read wait until this node's state is recent enough. Each method waits for a different guarantee.
+ * {@link ReadGate} is the implementation, and this interface exists so that the services can be tested without a
+ * cluster.
+ *
+ * <p>Any thread may call these methods, and none of them blocks. Deadlines are values of {@link System#nanoTime}.
  */
 public interface ReadBarrier {
     /**

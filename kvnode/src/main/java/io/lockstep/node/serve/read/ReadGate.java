@@ -14,10 +14,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds reads back until this node's state is new enough for them. This is the shell around {@link ReadRounds} and
- * {@link SiteAwareReadRounds}, and owns their lock. Any thread may call, and no method blocks. If a read starts a
- * round, its own thread asks the round's questions. Reads complete on their callers' executors, in one task per
- * executor and round.
+ * Delays reads until this node's state is recent enough for them. Reads wait in groups called <em>rounds</em>, and each
+ * round asks once for the commit index. {@link ReadRounds} and {@link SiteAwareReadRounds} contain the logic of the
+ * rounds. This class adds the locking and the clock, and sends the queries.
+ *
+ * <p>Any thread may call this class, and no method blocks. If a read starts a new round, the thread of that read sends
+ * the round's queries. Each read is completed on its caller's executor. All reads of a round that have the same
+ * executor are completed in one task.
  */
 public final class ReadGate implements ReadBarrier, AutoCloseable {
     private final Questions questions;

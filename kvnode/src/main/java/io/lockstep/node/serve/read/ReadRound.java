@@ -3,7 +3,7 @@ package io.lockstep.node.serve.read;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A group of reads that wait for the same position. */
+/** A group of reads that wait for this node's state to reach the same {@code ReadPosition}. See {@code ReadRounds}. */
 abstract sealed class ReadRound {
     final List<WaitingRead> reads;
 
@@ -13,7 +13,7 @@ abstract sealed class ReadRound {
         this.reads = reads;
     }
 
-    /** A round that asks no questions, because its reads have named their position. */
+    /** A round that sends no queries, because its reads have specified the position that they need. */
     static final class Known extends ReadRound {
         Known(List<WaitingRead> reads, ReadPosition needed) {
             super(reads);
@@ -21,7 +21,7 @@ abstract sealed class ReadRound {
         }
     }
 
-    /** A round that learns its position from the answers to its questions. */
+    /** A round that sends queries to learn which position its reads need. */
     abstract static sealed class Asking extends ReadRound {
         /** The moment just before the questions were asked. */
         final StalenessBound.Timestamp begun;
@@ -39,8 +39,8 @@ abstract sealed class ReadRound {
     }
 
     /**
-     * A round for reads of keys. Reaching its position proves that this node has every write to keys that this site or
-     * its source acknowledged before the round.
+     * A round for reads of keys. Once this node has reached the round's position, it has every write to keys that was
+     * acknowledged before the round began, either by this site or by the site that it follows.
      */
     static final class OfKeys extends Asking {
         OfKeys(List<WaitingRead> reads, StalenessBound.Timestamp begun) {

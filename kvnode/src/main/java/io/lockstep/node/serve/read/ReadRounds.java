@@ -11,27 +11,36 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a read may access this node's state, which may lag behind the cluster's.
+ * Decides when a read may access this node's state, which may lag behind the state of the cluster.
  *
- * <p>A linearizable read must see every write that was acknowledged before the read arrived. So a <em>round</em> asks
+ * <p>A linearizable read must see every write that was acknowledged before the read arrived. The node therefore asks
  * for the commit index after the read has arrived, and the read waits until this node has applied that index
- * (ReadIndex, Raft thesis §6.4). A round serves all reads that were waiting when it began. A read that arrives later
- * joins the next round, because one in flight may have noted its index before a write that this read must see. Long
- * rounds overlap ({@link RoundsInFlight}). An answer serves only its own round, so answers may come in any order.
+ * (ReadIndex, Raft thesis §6.4). One such query is called a <em>round</em>, and serves all reads that were waiting when
+ * the round began.
  *
- * <p>An example: the log is committed up to 10 when read A arrives and round 1 begins. A write is committed as 11, and
- * then read B arrives. Round 1 answers 10, and A waits until 10 is applied here. Round 2 begins for B, and answers 11.
+ * <p>A read that arrives later joins the next round. It cannot use a round that is already in flight, because that
+ * round may have obtained its index before a write that the read must see. If rounds take long, several of them may be
+ * in flight at once ({@link RoundsInFlight}). Each response is used only for its own round, so responses may arrive in
+ * any order.
  *
- * <p>What is committed stays committed. So once a round knows its index, its reads wait for that index until their own
- * deadlines, whoever leads by then, and the next round does not wait for them. A round that fails, takes too long or
- * sees another leader is abandoned: its reads join the next round, and its answer is ignored if it still comes. An
- * answer must never serve a later question (etcd #20418).
+ * <p>For example, the log is committed up to index 10 when read A arrives and round 1 begins. A write is then committed
+ * at index 11, and afterwards read B arrives. Round 1 returns 10, so A waits until this node has applied index 10.
+ * Round 2 begins for B, and returns 11.
  *
- * <p>A read with a minimum revision also ends as soon as the state has that revision. If the state still lacks it when
- * the read's round ends, no client can have seen such a revision, and the read is rejected.
+ * <p>A committed entry stays committed. Once a round knows its index, its reads therefore keep waiting for that index
+ * until their own deadlines, even if the leader changes. The next round can start without waiting for those reads.
  *
- * <p>This class has no threads and no clock. {@link ReadGate} is its shell, and lets one thread call at a time. A
- * subclass may make reads wait for more than the commit index; nothing here depends on that.
+ * <p>A round that does not know its index yet is abandoned if it fails, if it takes too long, or if the leader changes.
+ * Its reads join the next round, and its response is ignored if it still arrives. The response to one query must never
+ * be used for a later query (etcd #20418).
+ *
+ * <p>A read may specify a minimum revision. Such a read also proceeds as soon as the state has reached that revision,
+ * without waiting for its round. If the state has still not reached the revision when the round ends, no client can
+ * have seen that revision, and the read is rejected.
+ *
+ * <p>This class starts no threads and reads no clock. {@link ReadGate} passes in the time, and ensures that only one
+ * thread calls at a time. A subclass may make reads wait for more than the commit index, but the logic in this class
+ * does not depend on that.
  */
 class ReadRounds {
     private final ReadLimits limits;

@@ -6,13 +6,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The read rounds that still wait for their commit index, and the rule for when another may start.
+ * Tracks the read rounds that are still waiting for their commit index, and decides when another round may start. A
+ * round is one query for the commit index, shared by a group of reads (see {@code ReadRounds}).
  *
- * <p>On a fast network one round is in flight at a time, so that many reads share the next. Between far members that
- * would cost a read two round trips. So rounds overlap once several in a row were long, and until one is short again.
- * The first few start at once. Further ones are spread over the round trip, so that a burst can't use them all up.
+ * <p>On a fast network, only one round is in flight at a time, so that many reads share the next round. If the members
+ * are far apart, that rule would cost a read up to two round trips: one to wait for the current round, and one for its
+ * own round. Rounds are therefore allowed to overlap after several consecutive rounds were slow, and until a round is
+ * fast again.
  *
- * <p>Times decide only when a round starts, never what it proves.
+ * <p>The first few overlapping rounds start immediately. Further rounds are spread evenly over the round-trip time, so
+ * that a burst of reads cannot use up all the rounds that may be in flight.
+ *
+ * <p>Timing affects only when a round starts. The correctness of a read never depends on it.
  */
 final class RoundsInFlight {
     /** Busy CPUs make a round this long now and then, but rarely {@link #LONG_IN_A_ROW} times. */

@@ -13,20 +13,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends {@link ReadRounds} so that reads are also linearizable at a standby, and while the leading site changes. At a
- * leading site, the rounds work exactly as in the base class.
+ * Extends {@link ReadRounds} so that reads are also linearizable at a standby site, and while another site takes over
+ * as the leading site. A <em>site</em> is a whole cluster, and the <em>leading site</em> is the one that accepts
+ * writes. At the leading site, rounds work exactly as in the base class.
  *
- * <p>A <em>standby</em> gets its writes from the source site, which acknowledges them. So its rounds also ask the
- * source for its newest revision, and reads of keys wait until this node has both the index and the revision. Reads of
- * cluster-local state, such as the members, need only the index. The next round does not wait for the source, which may
- * be far away or down.
+ * <p>A <em>standby</em> copies its writes from another site, its <em>source</em>, and it is the source that
+ * acknowledges those writes to clients. A standby's rounds therefore also ask the source for its newest revision. Reads
+ * of keys wait until this node has reached both the commit index and that revision. Reads of cluster-local state, such
+ * as the member list, need only the commit index. The next round can start before the source has responded, because the
+ * source may be far away or down.
  *
- * <p>The site record decides whether a round asks the source, but this node's copy of it may lag. An example: this site
- * yields to another one, which then acknowledges a write. A read arrives here while the yield is committed but not
- * applied. Its round does not ask the other site, although the write is missing here. But the round's index includes
- * the yield, so the node sees the new record before it releases the read. {@link #siteChanged} then moves all reads of
- * keys to the next round, which asks the new leading site. So a read is always answered under the same record as its
- * round began with.
+ * <p>The replicated <em>site record</em> says whether this site leads or follows, and thus whether a round must ask the
+ * source. This node's copy of the record may be out of date, but reads are still safe. For example:
+ *
+ * <ol>
+ *   <li>This site hands over the leading role to another site, which then acknowledges a write.
+ *   <li>A read arrives at this node while the handover is committed but not yet applied here. The read's round does not
+ *       ask the other site, although this node lacks the write.
+ *   <li>The round's commit index includes the handover, so this node applies the new site record before it releases the
+ *       read.
+ *   <li>{@link #siteChanged} then moves all reads of keys to the next round, which asks the new leading site.
+ * </ol>
+ *
+ * <p>A read is therefore always answered under the same site record that was in effect when its round began.
  */
 final class SiteAwareReadRounds extends ReadRounds {
     private final ReadLimits limits;

@@ -4,13 +4,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An upper bound on the age of this node's state, proven without synchronised clocks. The node notes its own time, then
- * a round asks for the commit index. Once that index is applied, the state holds everything that had been acknowledged
- * by the noted time.
+ * Provides an upper bound on how stale this node's state is, without relying on synchronized clocks. The node records a
+ * timestamp on its own clock, and then asks for the commit index in a read round. Once the node has applied that index,
+ * its state contains every write that was acknowledged before the timestamp. The timestamp then serves as a
+ * <em>proof</em>, and its age is the bound.
  *
- * <p>A reader gets the proof first, then acquires the view, and then asks the proof for its age. So a pause at any
- * point only raises the bound. After a restart, and after the machine slept, nothing is proven until the next round.
- * Any thread may call.
+ * <p>A reader must first get the proof, then acquire its view of the state, and only then ask the proof for its age. In
+ * this order, a pause at any point can only increase the bound.
+ *
+ * <p>After a restart, or after the machine was suspended, no bound is known until the next round completes. Any thread
+ * may call this class.
  */
 public class StalenessBound {
     /** Returned instead of an age when no bound is proven. */
@@ -39,7 +42,7 @@ public class StalenessBound {
         this.suspendDetector = new SystemSuspendDetector(clocks);
     }
 
-    /** A moment in the life of this process. It loses its meaning when the machine sleeps. */
+    /** A point in time on this process's monotonic clock. It becomes invalid when the machine is suspended. */
     public final class Timestamp {
         private final long epoch = suspendDetector.epoch();
         private final long nanos = clocks.nanoTime();

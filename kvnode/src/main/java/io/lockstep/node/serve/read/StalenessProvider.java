@@ -1,6 +1,9 @@
 package io.lockstep.node.serve.read;
 
-/** Gives reads the proven bound on how far this node lags. Any thread may call, and no method blocks. */
+/**
+ * Gives reads a proven upper bound on how stale this node's state is. Any thread may call these methods, and none of
+ * them blocks.
+ */
 public interface StalenessProvider {
     /** Returned instead of an age when no bound is proven. */
     long UNPROVEN = StalenessBound.UNPROVEN;

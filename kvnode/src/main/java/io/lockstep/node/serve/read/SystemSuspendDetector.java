@@ -1,13 +1,15 @@
 package io.lockstep.node.serve.read;
 
 /**
- * Detects that the machine was suspended. The monotonic clock stands still during sleep, so earlier timestamps are
- * invalid afterwards.
+ * Detects that the machine was suspended. The monotonic clock stops during a suspension, so timestamps that were taken
+ * before it are invalid afterwards.
  *
- * <p>After sleep the uptime has moved further than the monotonic clock. Reading the uptime costs a file access. So each
- * call first compares the wall clock, which also moves during sleep, and reads the uptime only if that has jumped.
- * {@link #examine} always reads the uptime. It is called periodically, in case somebody has turned the wall clock back
- * by exactly the time of sleep.
+ * <p>The system uptime keeps advancing during a suspension, so it reveals one by getting ahead of the monotonic clock.
+ * However, reading the uptime requires a file access. Each check therefore first compares the monotonic clock with the
+ * wall clock, which also advances during a suspension. The uptime is read only if the wall clock has jumped.
+ *
+ * <p>That shortcut would miss a suspension if somebody turned the wall clock back by exactly the suspended time. To
+ * cover this case, {@link #examine} always reads the uptime, and is called periodically.
  */
 final class SystemSuspendDetector {
     /** Time synchronisation moves the wall clock by less than this between two examinations. */

@@ -8,7 +8,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Holds waiters until a growing number, such as the applied index, reaches their targets. Not thread-safe. */
+/**
+ * A queue of waiters, each of which waits until an increasing number, such as the applied index, reaches the waiter's
+ * target value. This class is not thread-safe.
+ */
 final class ThresholdWaitQueue<T> {
     private final PriorityQueue<Waiter<T>> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::number));
 
