@@ -18,13 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the states of all members, since the same log must give the same hash. The leader compares periodically, and
- * soon after a member has started. A starting member keeps notifying the leader until the leader has asked for its
- * hash. All members hash the same range of revisions; a member that has compacted meanwhile is asked again later. A
- * member that differs from a majority gets the alarm CORRUPT. From then on no command changes keys, and that member
- * serves no reads.
+ * Detects corruption by comparing hashes of the members' states. Members that have applied the same log must compute
+ * the same hash.
  *
- * <p>Hashing reads the whole state, so it runs on its own thread, one hash at a time, with pauses for other work.
+ * <p>The leader runs a comparison periodically, and also soon after a member has started. For that purpose, a member
+ * that has just started notifies the leader repeatedly, until the leader has asked for its hash. All members hash the
+ * same range of revisions. If a member has compacted its history in the meantime, the leader asks it again later.
+ *
+ * <p>If a member's hash differs from the hash of a majority, the leader raises the CORRUPT alarm for that member. From
+ * then on, no command can change keys, and the affected member serves no reads.
+ *
+ * <p>Hashing reads the whole state, so it runs on its own thread. That thread computes one hash at a time, and pauses
+ * regularly to leave CPU time for other work.
  */
 public final class CorruptionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
@@ -86,6 +91,8 @@ public final class CorruptionCheck {
     }
 
     /**
+     * A member's response to a request for its hash.
+     *
      * @param away whether the member was unreachable. Its state is compared later, when it restarts and notifies the
      *     leader
      */

@@ -5,9 +5,11 @@ import io.lockstep.node.error.KvException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Throttles long background work to a quarter of a core. The work calls {@link #run} regularly, which sleeps when a
- * pause is due. Throttling ends after 20 s, because the work holds a view of the state, which keeps replaced rows on
- * disk.
+ * Limits a long-running background task to a quarter of a CPU core. The task calls {@link #run} regularly, and that
+ * method sleeps whenever a pause is due.
+ *
+ * <p>Throttling stops after 20 s, so that the task finishes sooner. The reason is that the task keeps a view of the
+ * state open, and an open view prevents overwritten rows from being deleted from disk.
  */
 final class CpuThrottle implements Runnable {
     private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

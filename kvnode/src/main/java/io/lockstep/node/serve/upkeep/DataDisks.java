@@ -15,8 +15,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Measures the disks of a data directory. If {@code raft/} and {@code state/} are on different file systems, a snapshot
- * can't link the state's files, and needs space for a copy. Any thread that may wait for the disk may call this.
+ * Measures the space on the disks that contain the data directory. If {@code raft/} and {@code state/} are on different
+ * file systems, a Raft snapshot cannot use hard links to the state's files, so it needs space for a full copy of them.
+ *
+ * <p>The methods access the disk. They may be called by any thread that is allowed to block.
  */
 public final class DataDisks {
     private static final String SNAPSHOT_PREFIX = "snapshot_";

@@ -6,19 +6,23 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /**
- * Reclaims the space of data that nobody can read any more, before it fills the quota.
+ * Reclaims the disk space of data that can no longer be read, before that data fills the quota.
  *
- * <p><b>Problem.</b> The files hold compacted history and overwritten rows until a merge, and merges wait until they
- * free about as much as they rewrite. A state with half of the quota in live data could be refused writes.
+ * <p><b>Problem.</b> RocksDB's files keep compacted history and overwritten rows until the files are merged. A merge is
+ * postponed until it would free about as many bytes as it rewrites. Without this class, writes could therefore be
+ * refused when live data takes up only half of the quota.
  *
- * <p><b>Rule.</b> All files are rewritten at 85 % of the quota, and again whenever the state has used half of the space
- * that was free after the last rewrite. A rewrite takes time, so the bytes that it may free do not count against the
- * quota until it ends. Memtables never count: they can be many times larger than the files that they become, and a
- * rewrite flushes them.
+ * <p><b>Rule.</b> All files are rewritten when the state reaches 85 % of the quota. They are rewritten again whenever
+ * the state has used up half of the space that was free after the last rewrite. For example, if a rewrite shrinks the
+ * state to 80 % of the quota, the next rewrite starts at 90 %.
  *
- * <p><b>Bounds.</b> Between two rewrites, the state must grow, or history must be compacted, by 1/32 of the quota. The
- * files exceed the quota by less than that. During a rewrite, they may exceed it by a quarter of the quota plus the
- * contents of the memtables.
+ * <p>A rewrite takes time, so the bytes that it may free do not count against the quota until it has finished.
+ * Memtables never count against the quota, because they can be many times larger than the files that they are flushed
+ * to, and because a rewrite flushes them.
+ *
+ * <p><b>Bounds.</b> A new rewrite starts only after the state has grown by 1/32 of the quota, or after that much
+ * history has been compacted. Between rewrites, the files exceed the quota by less than that amount. During a rewrite,
+ * they may exceed the quota by a quarter of the quota plus the contents of the memtables.
  */
 public final class DeadSpaceReclaimer {
     private static final double FIRST_SHARE = 0.85;

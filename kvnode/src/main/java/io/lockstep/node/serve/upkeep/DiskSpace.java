@@ -1,11 +1,12 @@
 package io.lockstep.node.serve.upkeep;
 
 /**
- * A measurement of one disk of the data directory.
+ * A measurement of the space on one of the disks that contain the data directory.
  *
- * @param holdsCopies whether this is a disk of {@code raft/} alone, so that each snapshot copies the state to it
- * @param usedBytes what all files on the disk take, including those of other programs
- * @param freeBytes the free space, less what such copies will need
+ * @param holdsCopies whether this disk contains {@code raft/} but not the state, so that each snapshot copies the state
+ *     to this disk
+ * @param usedBytes the total size of all files on the disk, including those of other programs
+ * @param freeBytes the free space, minus the space that those snapshot copies will need
  * @param minFreeBytes the free space below which writes are refused; 0 for no limit
  */
 public record DiskSpace(boolean holdsCopies, long usedBytes, long freeBytes, long minFreeBytes) {

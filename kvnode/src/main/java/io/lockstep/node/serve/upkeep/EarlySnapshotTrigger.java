@@ -7,10 +7,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Requests a Raft snapshot before the log reaches its limits, which under a light load may take years. There are two
- * reasons to do so. The newest snapshot may be much larger than the state, because its hard links keep tables on disk
- * that merges have replaced. Or the log may have outgrown the state, so that a snapshot serves a lagging member just as
- * well.
+ * Requests a Raft snapshot before the log reaches the limits that normally trigger one. Under a light load, reaching
+ * those limits may take years. An early snapshot is requested in two cases:
+ *
+ * <ul>
+ *   <li>The newest snapshot is much larger than the current state. This happens because the snapshot's hard links keep
+ *       table files on disk after RocksDB has merged them into new files.
+ *   <li>The log has become large compared with the state. A lagging member can then catch up from a snapshot just as
+ *       well as from the log.
+ * </ul>
  */
 public final class EarlySnapshotTrigger {
     private static final long LOOK_NANOS = TimeUnit.MINUTES.toNanos(1);

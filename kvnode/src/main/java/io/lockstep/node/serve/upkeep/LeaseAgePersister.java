@@ -10,12 +10,15 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the ages of long leases, and restores them after a restart. Otherwise a lease of a month would never expire in
- * a cluster that is restarted every week. The clock thread calls it, and the file's writing thread fetches the ages
- * a page at a time.
+ * Saves the ages of leases with long TTLs to a file, and restores them after a restart. The <em>age</em> of a lease is
+ * the time since its grant or last renewal. Without this class, a lease with a TTL of one month would never expire in a
+ * cluster that is restarted every week.
  *
- * <p>An age is valid only for one renewal of one grant, and for one epoch of a leading site. The epoch matters because
- * a site that begins to lead restarts the TTL of all leases without counting a renewal.
+ * <p>A saved age is valid only for the specific grant and renewal that it was measured for. It is also valid only
+ * within one <em>epoch</em>, the period in which one site is the leading site. The epoch matters because a site that
+ * takes over the leading role restarts the TTLs of all leases without incrementing their renewal counts.
+ *
+ * <p>The clock thread calls this class. The thread that writes the file fetches the ages one page at a time.
  */
 public final class LeaseAgePersister {
     /** A shorter lease gets its full TTL after a restart, which gives its holder time to reconnect. */

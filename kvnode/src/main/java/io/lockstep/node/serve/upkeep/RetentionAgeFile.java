@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link RetentionAgeStore} in a file: 64-bit numbers, followed by their CRC32C as another such number. A damaged
- * file counts as empty.
+ * A {@link RetentionAgeStore} that is backed by a file. The file contains a sequence of 64-bit numbers, followed by
+ * their CRC32C checksum, which is also stored as a 64-bit number. A damaged file is treated as empty.
  */
 public final class RetentionAgeFile implements RetentionAgeStore {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionAgeFile.class);

@@ -7,9 +7,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when history is compacted automatically, and up to which revision, by one of etcd's two rules.
- * {@link AutoCompaction} polls it and proposes the command; {@link CompactionRule} is the setting. It has no clock or
- * I/O, and one thread calls it.
+ * Decides when history is compacted automatically, and up to which revision. It implements etcd's two modes: keeping
+ * the history of a period, and keeping a number of revisions. The {@link CompactionRule} setting selects the mode.
+ * {@link AutoCompaction} polls the policy and proposes the compaction command.
+ *
+ * <p>A policy reads no clock and does no I/O itself. Only one thread calls it.
  */
 sealed interface RetentionPolicy {
     /** Returns the policy for this setting, or empty if history is compacted only when a client asks. */

@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Samples the revision over time, to find the newest one that is at least a retention period old. The samples survive a
- * restart. One thread calls it and passes in the time.
+ * Records the store's revision at intervals, in order to find the newest revision that is at least one retention period
+ * old. The samples are saved, so they survive a restart. Only one thread calls this class, and it passes in the current
+ * time.
  */
 final class RevisionAges {
     /** Bounds the samples of a period. */

@@ -15,12 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rejects writes when the state has reached its quota or a disk is nearly full. On a full disk, even deletions and
- * compactions can't be written, so the alarm is raised while some space is left.
+ * Rejects writes when the state has reached its quota or a disk is nearly full, and raises the NOSPACE alarm. The alarm
+ * is raised while some space is still left, because even deletions and compactions cannot be written to a completely
+ * full disk.
  *
- * <p>Sizes are measured twice a second, not for every write. The writes that this member has admitted since then are
- * added, so that no burst slips through. A measurement can also raise the alarm without a write, because other members
- * and sites fill the state too, and the log and unrelated files fill the disk.
+ * <p>The sizes are measured twice a second, and not for every write. To keep a burst of writes from exceeding the quota
+ * between two measurements, the guard adds the size of the writes that this member has admitted since the last
+ * measurement.
+ *
+ * <p>A measurement can raise the alarm even if this member receives no writes. Writes through other members and sites
+ * also make the state grow, and the Raft log and unrelated files also fill the disk.
  */
 public final class SpaceGuard {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceGuard.class);
@@ -30,7 +34,10 @@ public final class SpaceGuard {
     /** A burst is measured sooner, before it fills a small disk or outruns {@link DeadSpaceReclaimer}. */
     private static final int LOOKS_PER_LIMIT = 64;
 
-    /** Measures the fullest disk, and then the state. Both run on the measuring thread, and may access the disk. */
+    /**
+     * The functions that measure the fullest disk and then the size of the state. Both run on the measuring thread, and
+     * may access the disk.
+     */
     public record Gauges(Supplier<DiskSpace> disk, ToLongFunction<DiskSpace> stateBytes) {}
 
     /** Proposes a command that raises this member's alarm. */

@@ -4,7 +4,7 @@ import io.lockstep.node.state.apply.StateSizes;
 import io.lockstep.proto.text.ByteSize;
 
 /**
- * How close a member is to refusing writes.
+ * Describes how much space a member uses, and how close it is to the limit at which it refuses writes.
  *
  * @param quotaBytes 0 if there is no quota
  * @param disk the fullest disk

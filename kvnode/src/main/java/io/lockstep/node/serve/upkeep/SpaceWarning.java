@@ -9,9 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the warning of {@link SpaceUse} up to date for Status. The warning is logged each time that usage passes
- * another 10 %, and once a day. Measuring the history reads the disk, so it runs on its own thread, and only when the
- * last measurement is outdated.
+ * Keeps the low-space warning of {@link SpaceUse} up to date, so that the Status RPC can report it. The warning is also
+ * logged each time that usage passes another multiple of 10 %, and is repeated once a day.
+ *
+ * <p>The warning includes the size of the history. Measuring that size reads the disk, so the measurement runs on its
+ * own thread, and only when the previous measurement is outdated.
  */
 public final class SpaceWarning {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceWarning.class);

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** Finds the members with a wrong state, from the hashes that they computed for the same revision. */
+/**
+ * Finds the members whose state is corrupt, by comparing the hashes that the members computed for the same revision.
+ */
 final class StateHashVote {
     /** Returned instead of a member id if the hashes differ and no majority agrees. */
     static final long NOBODY_KNOWS = 0;

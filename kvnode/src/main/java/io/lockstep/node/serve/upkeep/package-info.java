@@ -1,7 +1,10 @@
 /**
- * Background maintenance that keeps the state correct and within its disk: it watches free space, compacts history, and
- * compares the state with that of the other members. It proposes commands like any client. The node's clock drives it,
- * and work that may wait for the disk runs on an executor that the caller provides.
+ * Runs the background maintenance that keeps the state correct and keeps it from filling the disk. This package
+ * monitors free space, compacts history, and compares this member's state with the states of the other members. It
+ * changes the replicated state by proposing commands, as any client does.
+ *
+ * <p>The node's clock thread calls these classes periodically. Work that may block on the disk runs on an executor that
+ * the caller provides.
  */
 @NullMarked
 package io.lockstep.node.serve.upkeep;
