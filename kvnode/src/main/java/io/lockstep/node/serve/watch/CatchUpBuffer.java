@@ -5,9 +5,11 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Buffers the changes that are applied during a {@link CatchUpRead}, so that watchers can catch up with a busy store. The
- * buffer lives only as long as the read, or every garbage collection would copy thousands of useless events. Watch
- * thread only.
+ * Buffers the changes that are applied while a {@link CatchUpRead} is reading history. The watchers receive these
+ * changes right after the history, so they can catch up even if the store is busy.
+ *
+ * <p>The buffer exists only for the duration of the read. A permanent buffer would make every garbage collection copy
+ * thousands of events that no watcher needs. Only the watch thread uses this class.
  */
 final class CatchUpBuffer {
     private final int maxChanges;

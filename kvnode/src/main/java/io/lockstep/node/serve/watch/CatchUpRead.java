@@ -14,13 +14,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of history, shared by all watchers that can use it. The watch thread hands it to the reading thread, and
- * gets it back when the read is done. Meanwhile no other thread may add these watchers to an index or remove them from
- * one.
+ * One read of history from disk, shared by all unsynced watchers that can use its result. The watch thread hands this
+ * object to the thread that reads history, and gets it back when the read is done. In the meantime, no other thread may
+ * add these watchers to a {@code WatcherIndex} or remove them from one.
  *
- * <p>The events of the first revision may exceed the memory limit. A watcher is cancelled for that only if all that was
- * read is its own. Any other watcher that does not fit is deferred to a later read, which does not mix watchers with
- * and without previous values. Such a read serves or cancels the watchers of its first key, so the retries end.
+ * <p>A read has a memory limit, which the events of its first revision alone may exceed. In that case, a watcher whose
+ * events do not fit is handled in one of two ways:
+ *
+ * <ul>
+ *   <li>If the watcher itself needs everything that was read so far, the revision is too large for it, and the watcher
+ *       is cancelled.
+ *   <li>Otherwise other watchers have used some of the memory, so the watcher is deferred to a later read. That later
+ *       read does not mix watchers that want previous values with watchers that do not.
+ * </ul>
+ *
+ * <p>Such a later read always either serves or cancels the watchers of the first key that it reads. Each retry
+ * therefore makes progress, and no watcher is deferred forever.
  */
 final class CatchUpRead implements ChangeHistory.ChangeFilter {
     private final long from;

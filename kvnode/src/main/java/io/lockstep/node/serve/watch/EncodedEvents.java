@@ -3,7 +3,10 @@ package io.lockstep.node.serve.watch;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a response's events, from which all connections send. Any thread may read them; none may change them. */
+/**
+ * The serialized events of one watch response. All connections that send these events share the same bytes. Any thread
+ * may read the bytes, but no thread may modify them.
+ */
 public final class EncodedEvents {
     private final byte[] protobuf;
     private final long revision;

@@ -11,9 +11,11 @@ import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 
 /**
- * Consecutive events, live or from history, with an index by key. It groups the watchers that want the same events in
- * the same form, even if their ranges differ. Only one group's list exists at a time, so memory does not grow with the
- * number of watchers. Watch thread only.
+ * A sequence of consecutive events, indexed by key. The events were either just applied or read from history.
+ *
+ * <p>The batch groups together the watchers that want the same events in the same form, even if the watchers' key
+ * ranges differ. It builds the event list of only one group at a time, so the memory for these lists does not grow with
+ * the number of watchers. Only the watch thread uses this class.
  */
 final class EventBatch {
     private final List<WatchEvent> events;

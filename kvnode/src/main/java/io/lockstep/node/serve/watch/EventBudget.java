@@ -12,16 +12,23 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the memory of the encoded events that wait for clients, over all streams. A response counts once, however many
- * streams send it, and until the last of them has. A watcher that is denied a response becomes unsynced, so it waits
- * without memory and loses nothing.
+ * Limits the total memory of the encoded events that are waiting to be sent to clients, across all watch streams. A
+ * response that several streams share is counted only once, and stays counted until the last of those streams has sent
+ * it. If the budget denies a response to a watcher, the watcher becomes unsynced. It then uses no memory while it
+ * waits, and later reads the missed events from history.
  *
- * <p>A connection gets a new response while it holds less than is free. So one alone can take half, and one that reads
- * is served as long as anything is free. The last response may exceed the limit, because a revision can't be split.
- * Large responses have their own half of the budget, so that they never delay ordinary ones.
+ * <p>The budget is split into two equal pools, one for large responses and one for ordinary responses, so that large
+ * responses never delay ordinary ones.
  *
- * <p>Many stalled connections can still fill a half. If that makes a reading client wait, stalled streams are reset,
- * first those that hold the most. Watch thread only.
+ * <p>A connection is granted another response as long as it uses less memory than is still free in the pool. A single
+ * connection can therefore take about half of a pool. A connection whose client keeps reading uses almost no memory, so
+ * it is served as long as any memory is free. The last response that is granted may exceed the limit, because a
+ * revision cannot be split.
+ *
+ * <p>Many stalled connections together can still fill a pool. If a client that is reading has to wait as a result,
+ * stalled streams are reset, starting with those that use the most memory.
+ *
+ * <p>Only the watch thread uses this class.
  */
 final class EventBudget {
     /** A stream is stalled if its client has accepted no byte for this long. */

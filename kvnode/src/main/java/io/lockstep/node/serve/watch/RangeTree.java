@@ -7,8 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An interval tree that finds the watched ranges that contain a key. It is a treap ordered by start and end. Each node
- * also stores the largest end in its subtree, so a search skips subtrees that end before the key.
+ * An interval tree that finds all watched ranges that contain a given key. It is implemented as a treap, ordered by the
+ * start and then the end of each range. Each node also stores the largest range end in its subtree, so a search can
+ * skip subtrees in which all ranges end before the key.
  */
 final class RangeTree {
     private static final Comparator<@Nullable ByteString> ENDS =

@@ -1,6 +1,8 @@
 package io.lockstep.node.serve.watch;
 
-/** The responses that a stream has accepted, and not yet written to its socket. The watch thread calls it. */
+/**
+ * The responses that a watch stream has queued but not yet written to its socket. The watch thread calls these methods.
+ */
 public interface ResponseBacklog {
     /** Returns how many responses wait; a run of {@link SharedEvents} counts as one. They leave in order. */
     int size();

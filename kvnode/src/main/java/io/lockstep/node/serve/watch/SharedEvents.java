@@ -7,8 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of one response, or of a run of responses with one revision each, for all watchers that get them. A stream
- * queues a run as one item. Watch thread only; connections keep {@link #encoded}.
+ * Events that are shared by all watchers that receive them. An instance contains the events of either a single response
+ * or a <em>run</em>, which is a sequence of responses with one revision each. A stream queues a whole run as one item.
+ *
+ * <p>Only the watch thread uses this class. Connections keep only the result of {@link #encoded}.
  */
 public final class SharedEvents {
     private final List<Event> messages;

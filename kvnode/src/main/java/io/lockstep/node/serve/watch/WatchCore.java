@@ -14,15 +14,25 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which watcher gets which event, and in which order. A synced watcher gets each batch as it is applied. An
- * unsynced watcher is served from history, starting at the first revision that it has not received, until it has caught
- * up. A watcher becomes unsynced when its client stops reading, when the {@link EventBudget} is used up, when a batch is
- * dropped from the full queue, or when a snapshot replaces the state.
- * In each case it resumes at its own next revision, so no event is lost, duplicated or
- * reordered (invariant I7). If that revision is compacted, the watch is cancelled with the compact revision.
+ * Decides which watcher receives which event, and in which order.
  *
- * <p>This class has no threads and no clock. One thread calls it, fetches the next read of history with
- * {@link #nextCatchUp}, and returns the result to {@link #caughtUp}.
+ * <p>A <em>synced</em> watcher receives each batch of changes as it is applied. An <em>unsynced</em> watcher is served
+ * from the history on disk, starting at the first revision that it has not received, until it has caught up. A watcher
+ * becomes unsynced in these cases:
+ *
+ * <ul>
+ *   <li>Its client stops reading.
+ *   <li>The memory of the {@link EventBudget} is used up.
+ *   <li>A batch is dropped because the queue from the apply thread is full.
+ *   <li>A snapshot replaces the state.
+ * </ul>
+ *
+ * <p>In each case, the watcher resumes at the next revision that it needs, so no event is lost, duplicated or reordered
+ * (invariant I7 in docs/internals/invariants.md). If that revision has been compacted, the watch is cancelled, and the
+ * response contains the compact revision.
+ *
+ * <p>This class starts no threads and reads no clock. Only one thread calls it. That thread calls {@link #nextCatchUp}
+ * to learn which history must be read next, and passes the result of the read to {@link #caughtUp}.
  */
 final class WatchCore {
     private static final long NO_WATCHER = -1;

@@ -7,7 +7,10 @@ import io.lockstep.node.state.mvcc.KeyChange;
 import io.lockstep.node.state.mvcc.StoredKeyValue;
 import org.jspecify.annotations.Nullable;
 
-/** A change as an event of the API, built once and shared by all its watchers. Watch thread only. */
+/**
+ * Converts a change of a key into an event of the watch API. The event is built once, and shared by all watchers that
+ * receive it. Only the watch thread uses this class.
+ */
 final class WatchEvent {
     private final KeyChange change;
     /** The message with and without the previous version, and with and without the stamp. */

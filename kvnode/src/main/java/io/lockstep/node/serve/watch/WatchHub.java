@@ -23,9 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link WatchCore} on its threads. The apply thread queues each batch and never waits. If the queue is full, the
- * batch is dropped and the watchers read it from disk. Clients' requests are bounded by the number that each stream may
- * have in flight.
+ * Owns the two threads of the watch subsystem. One runs {@link WatchCore}, and the other reads history.
+ *
+ * <p>The apply thread adds each batch of changes to a queue, and never waits. If the queue is full, the batch is
+ * dropped, and the watchers later read its changes from disk. The number of queued client requests is also bounded,
+ * because each stream can have only a limited number of requests in flight.
  */
 public final class WatchHub implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);

@@ -7,15 +7,18 @@ import java.time.Duration;
 /**
  * The limits of the watch subsystem.
  *
- * @param maxQueuedBytes the size of the changes that may wait for the watch thread; beyond it they are dropped, and all
- *     watchers resume from disk
- * @param maxUnsentBytes the size of the encoded events that may wait for clients; see {@link EventBudget}
+ * @param maxQueuedBytes the total size of the changes that may wait for the watch thread. If this size is exceeded, the
+ *     changes are dropped, and all watchers resume from the history on disk
+ * @param maxUnsentBytes the total size of the encoded events that may wait to be sent to clients; see
+ *     {@link EventBudget}
  * @param history how much history is read at once
  * @param maxRecentChanges how many new changes are buffered for watchers that are reading history
- * @param maxRecentBytes the size limit of that buffer
- * @param messageBytes the size after which a response ends at the next revision boundary
+ * @param maxRecentBytes the size limit, in bytes, of that buffer of new changes
+ * @param messageBytes the target size of a response. Once a response has reached it, the response ends at the next
+ *     revision boundary
  * @param fragmentBytes the size at which a response is split within a revision, if its watcher accepts fragments
- * @param progressInterval the idle time before a progress notification; up to a tenth is added at random
+ * @param progressInterval how long a watcher must be idle before it receives a progress notification. A random delay of
+ *     up to a tenth of the interval is added
  */
 public record WatchLimits(
         long maxQueuedBytes,

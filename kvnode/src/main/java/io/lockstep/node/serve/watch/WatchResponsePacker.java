@@ -10,15 +10,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Packs the events of a group of watchers into responses, each of them once. A response ends between revisions, so a
- * watcher never sees part of one (invariant I7). A revision that is too large for one message is split only for watchers
- * that accept fragments.
+ * Packs events into responses for a group of watchers that want the same events. Each response is built only once for
+ * the whole group.
  *
- * <p>Responses end at the same events for the whole group. So watchers that start at different revisions differ only in
- * their first response.
+ * <p>A response ends only at a revision boundary, so a watcher never sees part of a revision (invariant I7 in
+ * docs/internals/invariants.md). A revision that is too large for one message is split only for watchers that accept
+ * fragments.
  *
- * <p>A synced watcher gets a response for each revision. A run of those is packed, charged and queued like one response, and
- * only its connection gives each revision a header.
+ * <p>The boundaries between responses are the same for the whole group. Watchers that start at different revisions
+ * therefore differ only in their first response, and share all later responses.
+ *
+ * <p>A synced watcher receives a separate response for each revision. A sequence of such responses is called a
+ * <em>run</em>. A run is packed, charged to the {@code EventBudget} and queued as if it were a single response. The
+ * header of each revision's response is added only later, by the watcher's connection.
  */
 final class WatchResponsePacker {
     /** The bytes that an event adds to a response in addition to its own size. */

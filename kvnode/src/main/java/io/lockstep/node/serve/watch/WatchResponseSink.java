@@ -3,7 +3,7 @@ package io.lockstep.node.serve.watch;
 import io.lockstep.api.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Receives the responses of one stream. The watch thread calls it, so it must not block. */
+/** Receives the responses of one watch stream. The watch thread calls these methods, so they must not block. */
 public interface WatchResponseSink {
     /**
      * Returns whether events may be sent now. After false, the sink calls {@link WatchStream#onReady} once they may.

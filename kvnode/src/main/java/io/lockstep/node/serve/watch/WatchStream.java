@@ -11,9 +11,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client stream with its watches. The public methods queue a task for the watch thread and return at once. Their
- * futures complete when that thread has handled the request and sent any response. All other methods belong to the
- * watch thread.
+ * One watch stream of a client, with the watches that were created on it.
+ *
+ * <p>The public methods queue a task for the watch thread and return at once. The futures that they return complete
+ * when the watch thread has handled the request and sent the response, if there is one. Only the watch thread may call
+ * the other methods.
  */
 public final class WatchStream {
     private final WatchHub hub;

@@ -3,7 +3,7 @@ package io.lockstep.node.serve.watch;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchCreateRequest.FilterType;
 
-/** One watch of a stream. Its mutable fields belong to the watch thread. */
+/** One watch on a {@code WatchStream}. Only the watch thread may access the mutable fields. */
 final class Watcher {
     enum State {
         /** The watcher gets each batch as it is applied. */

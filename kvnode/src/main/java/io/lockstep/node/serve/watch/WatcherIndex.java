@@ -5,7 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Finds the watchers of a key without visiting all the others. One thread uses it at a time. */
+/**
+ * Finds the watchers that watch a given key, without scanning all watchers. Only one thread may use an index at a time.
+ */
 final class WatcherIndex {
     private final Map<ByteString, WatcherList> byKey = new HashMap<>();
     private final RangeTree ranges = new RangeTree();

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The watchers of one key or range. Each watcher knows its position, so removal takes constant time. */
+/**
+ * The watchers of one key or range. Each watcher stores its own position in this list, so that it can be removed in
+ * constant time.
+ */
 final class WatcherList {
     private final List<Watcher> watchers = new ArrayList<>(1);
 

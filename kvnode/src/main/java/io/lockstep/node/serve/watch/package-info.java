@@ -1,8 +1,11 @@
 /**
- * Sends changes to watchers: at once to those that are up to date, and from the history on disk to the others. {@link
- * io.lockstep.node.serve.watch.WatchHub} has two threads: {@code lockstep-watch} owns all of
- * {@link io.lockstep.node.serve.watch.WatchCore} and sends the events, {@code lockstep-watch-reads} reads history. The apply
- * thread only hands over its batches; {@code rpc} opens the streams.
+ * Sends changes to watchers. A watcher that is up to date receives each change at once. A watcher that is behind is
+ * served from the history on disk.
+ *
+ * <p>{@link io.lockstep.node.serve.watch.WatchHub} has two threads. The thread {@code lockstep-watch}, called the watch
+ * thread, owns all state of {@link io.lockstep.node.serve.watch.WatchCore} and sends the events. The thread
+ * {@code lockstep-watch-reads} reads history. The apply thread does nothing more than hand over each batch of changes.
+ * The package {@code rpc} opens the streams.
  */
 @NullMarked
 package io.lockstep.node.serve.watch;
