@@ -1,7 +1,7 @@
 /**
- * What a running member does between the client port and the replicated state: it proposes writes, lets reads through,
- * notifies watchers, expires leases, changes the membership and runs background maintenance. Each subpackage names its
- * threads. This is not an API.
+ * Contains what a running member does between the client port and the replicated state. The subpackages propose writes,
+ * decide when reads may proceed, notify watchers, expire leases, change the membership and run background maintenance.
+ * The comment of each subpackage says which threads run its code. These packages are not a public API.
  */
 @NullMarked
 package io.lockstep.node.serve;
