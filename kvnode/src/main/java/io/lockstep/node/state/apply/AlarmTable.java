@@ -11,8 +11,9 @@ import io.lockstep.proto.log.Command;
 import java.util.List;
 
 /**
- * Stores the raised alarms, and rejects the commands that they block. NOSPACE blocks writes of keys and leases that
- * need space, but not those that free it. CORRUPT blocks every command that changes keys or leases, except keep-alives.
+ * Stores the raised alarms, and rejects the commands that those alarms block. NOSPACE blocks writes of keys and leases
+ * that need more space, but allows writes that free space. CORRUPT blocks every command that changes keys or leases,
+ * except keep-alives.
  */
 @ApplyThread
 final class AlarmTable {

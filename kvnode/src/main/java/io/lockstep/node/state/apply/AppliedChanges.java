@@ -4,11 +4,12 @@ import io.lockstep.node.state.mvcc.KeyChange;
 import java.util.List;
 
 /**
- * What one batch changed.
+ * The changes that one batch of applied commands made to the keys.
  *
  * @param after the revision before the batch
- * @param to the revision after the batch; the same if no key changed
- * @param changes the changed keys, ordered by revision and by position within it; see {@link #areOnDisk}
+ * @param to the revision after the batch; equal to {@code after} if no key changed
+ * @param changes the changed keys, ordered by revision and then by their position within the revision. The list is
+ *     empty if the changes must be read from history; see {@link #areOnDisk}
  * @param puts the number of keys that were put
  */
 public record AppliedChanges(long after, long to, List<KeyChange> changes, long puts) {

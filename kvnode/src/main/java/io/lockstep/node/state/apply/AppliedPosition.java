@@ -1,13 +1,13 @@
 package io.lockstep.node.state.apply;
 
 /**
- * How much of the log a state contains.
+ * Says how much of the Raft log has been applied to a state. A state may end in the middle of an entry, because an
+ * entry whose changes do not fit into one batch is written to the database in several parts.
  *
- * @param index the last entry that the state contains completely
+ * @param index the index of the last entry that is completely applied
  * @param term the term of that entry
- * @param partialIndex the next entry, if the state contains its first commands: an entry whose changes exceed a batch
- *     is written in pieces
- * @param partialCommands how many of its commands the state contains
+ * @param partialIndex the index of the next entry, if only its first commands are applied
+ * @param partialCommands how many commands of that next entry are applied
  */
 record AppliedPosition(long index, long term, long partialIndex, int partialCommands) {
     static final AppliedPosition NOTHING = new AppliedPosition(0, 0, 0, 0);

@@ -11,22 +11,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Applies the log to the state. Start reading here: every write takes effect in this class, on every member alike.
+ * Applies the Raft log to the replicated state. Every write takes effect in this class, in the same way on every
+ * member, so this is the best place to start reading.
  *
- * <p>One thread, the apply thread, does the following, in this order:
+ * <p>A single thread, the apply thread, performs these steps in order:
  *
  * <ol>
- *   <li>{@link #apply}: a committed entry of the log comes in. It holds a batch of commands.
- *   <li>Each command is executed ({@link CommandKind} has one row for each kind). It sees the changes of the commands before it, which are
- *       still in memory. A rejected command changes nothing.
- *   <li>When there are enough changes for one write, or the log has nothing more for now ({@link #endOfBatch}), they are written to the
- *       database together with the index of the last entry (invariant I3).
- *   <li>A new view shows the changes to readers.
- *   <li>Only then are the results and the changes reported to the {@link ApplyListener}, which answers callers and notifies watchers (I6).
+ *   <li>{@link #apply} receives a committed log entry, which contains one or more commands.
+ *   <li>Each command is executed as its row in the table {@link CommandKind} specifies. The changes are collected in
+ *       memory, in a <em>batch</em>, and each command sees the changes of the commands before it. A rejected command
+ *       changes nothing.
+ *   <li>The batch is written to the database when it is full, or when no more committed entries are waiting
+ *       ({@link #endOfBatch}). The same atomic write stores the index of the last entry (invariant I3).
+ *   <li>A new <em>view</em>, an immutable snapshot of the state, is published. This makes the changes visible to
+ *       readers.
+ *   <li>Only then are the results and the changes reported to the {@link ApplyListener}, which responds to callers and
+ *       notifies watchers (invariant I6).
  * </ol>
  *
- * <p>The database has no write-ahead log of its own. After a crash it is as old as its last flush, and says which entry it ends with. A start
- * then applies the log again, and {@link #apply} skips the entries that the database already has (I4).
+ * <p>The database has no write-ahead log of its own. After a crash, it contains only the changes up to its last flush,
+ * together with the index of the last entry that those changes include. When the node starts, it replays the Raft log,
+ * and {@link #apply} skips the entries that the database already contains (invariant I4).
+ *
+ * <p>The invariants are listed in docs/internals/invariants.md.
  */
 @ApplyThread
 final class Applier {

@@ -3,8 +3,9 @@ package io.lockstep.node.state.apply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member can't execute a committed entry and must stop, because skipping the entry would make it diverge from the
- * other members. Readers never see a partly executed command.
+ * Thrown when this member cannot execute a committed log entry. The member must then stop, because skipping the entry
+ * would make its state diverge from the other members' states. Even in this case, readers never see a partly executed
+ * command.
  */
 public final class ApplyException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -6,7 +6,10 @@ import io.lockstep.node.state.mvcc.OperationCounters;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.util.List;
 
-/** Called by the apply thread after each batch is visible, in the order of these methods. Must not block and must not throw. */
+/**
+ * Receives the effects of each batch of applied commands. The apply thread calls the methods after the batch has become
+ * visible to readers, in the order in which they are declared here. The methods must not block and must not throw.
+ */
 public interface ApplyListener {
     /** A listener that ignores everything, for a state that is opened without a node. */
     ApplyListener NONE = new ApplyListener() {

@@ -6,7 +6,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Only the apply thread, which owns the replicated state, may call this. {@link ApplyThreadGuard} checks that at run time. */
+/**
+ * Marks a class or method that only the apply thread may call. The apply thread is the one thread that changes the
+ * replicated state. {@link ApplyThreadGuard} checks this rule at run time.
+ */
 @Documented
 @Retention(RetentionPolicy.CLASS)
 @Target({ElementType.METHOD, ElementType.TYPE})

@@ -3,7 +3,10 @@ package io.lockstep.node.state.apply;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Binds replicated state to the first thread that changes it, until that thread hands it over. */
+/**
+ * Checks that only one thread changes the replicated state. The first thread that changes the state becomes its owner,
+ * and remains the owner until it calls {@code handOver}.
+ */
 final class ApplyThreadGuard {
     /** Set by the apply thread, and cleared by it when it hands over; read by every thread that calls {@link #check}. */
     private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>();

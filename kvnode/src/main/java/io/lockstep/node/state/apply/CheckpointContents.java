@@ -14,7 +14,10 @@ import io.lockstep.proto.site.SiteRecord;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads a checkpoint in little memory, to export it. Unlike a view of an open state, it may take any time. One thread at a time uses it. */
+/**
+ * Reads the contents of a RocksDB checkpoint in order to export them, and uses little memory to do so. Unlike a view of
+ * a running node's state, an instance may stay open for any length of time. Only one thread may use it at a time.
+ */
 public final class CheckpointContents implements AutoCloseable {
     private static final long CACHE_BYTES = 32L << 20;
     private static final long MEMTABLE_BYTES = 16L << 20;

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Decides which commands may be proposed: only those that every member can execute. See {@link FeatureLevel}.
+ * Decides which commands may be proposed. A command may be proposed only if every member supports the
+ * {@link FeatureLevel} that the command needs.
  *
- * @param inUse the highest level that a command in the log has needed so far. It never falls. While it is 1, members
- * can be downgraded to the first release
- * @param members all members, each with the level that it has published
+ * @param inUse the highest level that any command in the log has needed so far. It never decreases. As long as it is 1,
+ *     members can be downgraded to the first release
+ * @param members all members, each with the highest level that it has reported to support
  */
 public record ClusterFeatureLevel(int inUse, List<MemberRecord> members) {
     public ClusterFeatureLevel {

@@ -5,8 +5,9 @@ import io.lockstep.proto.log.MemberRecord;
 import java.util.List;
 
 /**
- * The feature level, the members, the state of auth and the site's epoch. A batch that changes any of them is flushed
- * soon: see {@link MemtableFlushPolicy.Batch#changesCluster}.
+ * Captures the feature level, the member list, the authentication state and the site's epoch, so that a change to any
+ * of them can be detected. A batch that changes one of them is flushed to disk soon; see
+ * {@link MemtableFlushPolicy.Batch#changesCluster}.
  */
 record ClusterFingerprint(int level, List<MemberRecord> members, boolean hasAuth, long authRevision, long epoch) {
     static ClusterFingerprint of(ClusterFeatureLevel level, ReadView view) {

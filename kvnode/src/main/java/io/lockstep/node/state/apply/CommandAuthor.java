@@ -2,7 +2,10 @@ package io.lockstep.node.state.apply;
 
 import io.lockstep.proto.log.Command;
 
-/** Names the author of a command, for history and for the archive's audit trail. */
+/**
+ * Determines the author of a command. The author is recorded in the history of keys, and in the audit trail of the
+ * archive (the continuous backup).
+ */
 public final class CommandAuthor {
     private CommandAuthor() {}
 

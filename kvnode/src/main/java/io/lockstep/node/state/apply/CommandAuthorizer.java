@@ -7,9 +7,12 @@ import io.lockstep.node.state.auth.RequestAuthorizer;
 import io.lockstep.proto.log.CommandOrBuilder;
 
 /**
- * Checks the permissions of the user who sent a command. The authoritative check runs when the command is applied,
- * against the permissions at that point in the log. All members decide alike there, whereas the member that accepted
- * the call may have lagged (invariant I10). {@link CommandKind} says which permission each command needs.
+ * Checks the permissions of the user who sent a command. {@link CommandKind} specifies which permission each command
+ * needs.
+ *
+ * <p>The authoritative check runs when the command is applied, and uses the permissions that are in effect at that
+ * point in the log. All members therefore reach the same decision. A check by the member that received the call would
+ * not be enough, because that member's state may have been out of date (invariant I10 in docs/internals/invariants.md).
  */
 public final class CommandAuthorizer {
     private final Principal principal;

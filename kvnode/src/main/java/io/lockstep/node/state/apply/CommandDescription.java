@@ -21,8 +21,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Words a command for the audit trail and the security log. Two different changes get different words, unless they
- * differ only in a value or a password, which never appear. Scripts read these texts, so new details go at the end.
+ * Describes a command in text, for the audit trail and the security log. Values and passwords never appear in a
+ * description. Two changes that differ in anything else have different descriptions.
+ *
+ * <p>Scripts parse these descriptions, so any new detail must be added at the end.
  */
 public final class CommandDescription {
     private static final ByteString NUL = ByteString.copyFrom(new byte[1]);

@@ -24,12 +24,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one command atomically: a rejected command changes nothing. The command's row in {@link CommandKind} calls
- * back into this class to do the work.
+ * Executes one command atomically, so that a rejected command changes nothing. The executor looks up the command's row
+ * in the table {@link CommandKind}. That row then calls the method of this class that implements the command.
  */
 @ApplyThread
 final class CommandExecutor {
-    /** The outcome of a command; see {@link CommandResult}. The response may be incomplete if no answer was wanted. */
+    /**
+     * The outcome of a command; see {@link CommandResult}. The response may be incomplete if no caller on this node is
+     * waiting for it.
+     */
     record Outcome(@Nullable Message response, @Nullable KvError rejection, String detail, Runnable delivered) {}
 
     private final StateDependencies dependencies;

@@ -21,12 +21,14 @@ import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * The table of commands. Each kind has one row: its effect, permission, execution, cost and feature level. To add a
- * command, add it to {@code log.proto} and then add its row, without which this class does not compile. Test it with a
- * block in {@code transcripts}.
+ * The table of all commands. Each kind of command has one row, which specifies what the command changes, which
+ * permission it needs, how it is executed, how much space it needs, and which feature level it needs.
  *
- * <p>The row of an old command may only change together with its feature level, since members of two releases execute
- * the same log during an upgrade: see {@link FeatureLevel}.
+ * <p>To add a command, first add it to {@code log.proto}, and then add its row here. This class does not compile until
+ * the row exists. Test the command by adding a block to the test files in {@code transcripts}.
+ *
+ * <p>The row of an existing command may be changed only if the new behaviour requires a higher feature level. The
+ * reason is that members of two different releases execute the same log during an upgrade; see {@link FeatureLevel}.
  */
 public record CommandKind(
         CommandKind.Effect effect,

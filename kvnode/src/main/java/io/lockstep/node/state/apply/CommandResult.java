@@ -6,17 +6,21 @@ import io.lockstep.node.error.KvException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of a command that this node has proposed since it started. Exactly one of response and rejection is set.
+ * The outcome of a command that this node has proposed since it started. Exactly one of {@code response} and
+ * {@code rejection} is set.
  *
  * @param counter the counter in the command's origin, which identifies the call that waits for the result
- * @param revision the store's revision right after this command, not after its batch
+ * @param revision the store's revision immediately after this command, which may be lower than the revision at the end
+ *     of the command's batch
  * @param term the term of the log entry that held the command
- * @param response the API's response without its top header (nested headers carry the revision only)
- * @param rejection why every member rejected the command; or why this member can't build the response. If the
- *     command has changed something, that is ANSWER_LOST or PREVIOUS_VALUES_LOST
+ * @param response the API response without its top-level header. Nested headers contain only the revision
+ * @param rejection either the reason why every member rejected the command, or the reason why this member cannot build
+ *     the response. If the response is missing although the command changed something, the error is ANSWER_LOST or
+ *     PREVIOUS_VALUES_LOST
  * @param detail what exactly was wrong; empty if there is nothing to add to the rejection's text
  * @param applyNanos how long this member took to execute the command
- * @param delivered must be run once, after the response is delivered or dropped: until then its memory counts as used
+ * @param delivered a callback that must be run once, after the response has been delivered or dropped. Until then, the
+ *     response's memory is counted as in use
  */
 public record CommandResult(
         long counter,

@@ -27,9 +27,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a state from etcd's data, in bounded memory. The caller first adds the rows of etcd's database, then calls
- * {@link #attachKeys}, executes the commands of etcd's log, and calls {@link #finish}. No node starts from this state
- * directly: {@link StateRestorer} treats it like the state of a backup. Not thread-safe.
+ * Builds a Lockstep state from etcd's data, using a bounded amount of memory. The caller performs these steps in order:
+ *
+ * <ol>
+ *   <li>Add the rows of etcd's database.
+ *   <li>Call {@link #attachKeys}.
+ *   <li>Execute the commands of etcd's log.
+ *   <li>Call {@link #finish}.
+ * </ol>
+ *
+ * <p>A node does not start directly from the resulting state. Instead, {@link StateRestorer} restores it as if it came
+ * from a backup. This class is not thread-safe.
  */
 public final class EtcdImportStateBuilder implements AutoCloseable {
     private static final long MEMORY_BYTES = 64L << 20;

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Detects commands in an imported etcd log whose outcome at etcd may differ from ours (docs/use/divergence.md).
- * Releases of etcd also differ among themselves, so only the etcd that wrote such a log can replay it safely.
+ * Detects commands in an imported etcd log that may have had a different outcome in etcd than they have in Lockstep.
+ * The differences are listed in docs/use/divergence.md. Releases of etcd also differ from each other in these cases, so
+ * a log with such a command can be replayed safely only by the etcd release that wrote it.
  */
 final class EtcdReplayDivergenceCheck {
     /** The kinds of alarm that were raised at some point of the log so far. */

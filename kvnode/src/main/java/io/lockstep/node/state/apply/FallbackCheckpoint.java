@@ -15,12 +15,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a batch atomic that is written in pieces (invariant I3).
+ * Preserves the atomicity of a batch of changes that is so large that it is written to RocksDB in several pieces
+ * (invariant I3 in docs/internals/invariants.md).
  *
- * <p>RocksDB may flush between two pieces, and a crash would then leave half a command. So before the first piece, the
- * database is hard-linked into a checkpoint, and {@code CURRENT} names that one. Once the last piece is flushed,
- * {@code CURRENT} names the live database again. A start in between opens the checkpoint, deletes the other database as
- * a leftover, and replays the log. Every release does that, so a member can be downgraded even after such a crash.
+ * <p>RocksDB may flush between two pieces, and a crash at that point would leave half a command on disk. This class
+ * prevents that by using the file {@code CURRENT}, which names the database that the next start opens:
+ *
+ * <ol>
+ *   <li>Before the first piece is written, it creates a checkpoint of the database from hard links, and points
+ *       {@code CURRENT} to the checkpoint.
+ *   <li>After the last piece has been flushed, it points {@code CURRENT} back to the live database.
+ * </ol>
+ *
+ * <p>If the node crashes between these steps, the next start opens the checkpoint, deletes the partly written database
+ * as a leftover, and replays the log. Every release starts in this way, so a member can be downgraded even after such a
+ * crash.
  */
 final class FallbackCheckpoint implements SpillGuard {
     private static final Logger LOG = LoggerFactory.getLogger(FallbackCheckpoint.class);

@@ -3,11 +3,13 @@ package io.lockstep.node.state.apply;
 import io.lockstep.proto.log.CommandOrBuilder;
 
 /**
- * Which release a member needs to execute a command.
+ * Defines the feature levels. A feature level is a number that says which release a member must run, at a minimum, to
+ * execute a command.
  *
- * <p>During an upgrade, members of two releases execute the same log and must come to the same state. So a command that an older release
- * would execute differently, or not at all, needs a higher level. It goes into the log only once every member has published that it knows
- * that level: see {@link ClusterFeatureLevel}. {@link CommandKind} says which level each command needs.
+ * <p>During an upgrade, members of two different releases execute the same log, and must reach the same state. A
+ * command therefore needs a higher level if an older release would execute it differently, or could not execute it at
+ * all. Such a command enters the log only after every member has reported that it supports that level; see
+ * {@link ClusterFeatureLevel}. {@link CommandKind} specifies which level each command needs.
  */
 public final class FeatureLevel {
     /** The level of the first release. Level 0 in a batch means the same. */

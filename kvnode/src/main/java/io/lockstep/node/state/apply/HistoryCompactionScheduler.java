@@ -8,9 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Schedules the deletion of compacted history. Rows are deleted in short steps
- * ({@link io.lockstep.node.state.mvcc.Compactor}), so that flushes on the same thread never wait long. {@link RocksDbCompactionScheduler} frees
- * the disk space later.
+ * Schedules the deletion of compacted history from the database. The rows are deleted in short steps
+ * ({@link io.lockstep.node.state.mvcc.Compactor}), because memtable flushes run on the same thread and must never wait
+ * long. Deleting the rows does not free their disk space. That happens later, in the work that
+ * {@link RocksDbCompactionScheduler} schedules.
  */
 final class HistoryCompactionScheduler {
     /**

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A daemon thread for the housekeeping of a state. */
+/** A daemon thread that runs background work for the replicated state; see {@code StateHousekeeping}. */
 final class HousekeepingThread implements Executor, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HousekeepingThread.class);
     private static final long TICK_MILLIS = 500;

@@ -22,8 +22,11 @@ import io.lockstep.proto.write.AddResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes puts, deletions (both also within transactions), additions and compactions. The responses have no header.
- * A null {@code answer} means that another member answers, so no previous values are needed.
+ * Executes the commands that work on keys: puts, deletions, additions to a counter, and compactions. It also executes
+ * the puts and deletions within transactions. The responses that it returns have no header.
+ *
+ * <p>Several methods have a parameter {@code answer}, which collects previous values for the response. It is null if
+ * another member responds to the client, because this member then does not need the previous values.
  */
 @ApplyThread
 final class KeyCommands {

@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * Builds a state from another store's keys at one revision, keeping their revisions, versions and leases. No node
- * starts from this state directly: it becomes a backup, from which the members of a new cluster are restored. Not
- * thread-safe.
+ * Builds a state from the keys that another store has at one revision. The keys keep their revisions, versions and
+ * leases.
+ *
+ * <p>A node does not start directly from the resulting state. Instead, the state is turned into a backup, from which
+ * the members of a new cluster are restored. This class is not thread-safe.
  */
 public final class KeyCopyStateBuilder implements AutoCloseable {
     private static final long MEMORY_BYTES = 64L << 20;

@@ -17,12 +17,15 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * Parses a large log entry, but leaves the events of a standby's revision encoded.
+ * Parses a large log entry without decoding all the events in it. Such events occur at a standby site, whose log
+ * contains each revision of the site that it follows as a list of events.
  *
- * <p><b>Problem.</b> A revision of 8 MiB may have 700,000 events. Parsed, they take 120 MB of the heap.
+ * <p><b>Problem.</b> A revision of 8 MiB may contain 700,000 events, which would take 120 MB of heap if they were all
+ * parsed.
  *
- * <p><b>Rule.</b> All events but the first stay slices of the entry. They are kept as unknown fields under their own
- * field number, so the message still serializes to the same command. {@link RevisionEvents} reads them.
+ * <p><b>Rule.</b> Only the first event is parsed, and the others remain slices of the entry's bytes. The slices are
+ * stored as protobuf unknown fields under the field number of the events, so the message still serializes to the same
+ * command. Use {@link RevisionEvents} to read the events.
  */
 final class LargeEntryParser {
     /** A smaller message is parsed whole. */

@@ -21,9 +21,11 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants, renews, revokes and expires leases. The leader decides when a lease expires. Its command is rejected if the
- * lease was renewed or a new leader was elected in the meantime (etcd #15247: a leader that was stuck for a long time
- * must not expire leases that other members kept alive).
+ * Executes the commands that grant, renew, revoke and expire leases.
+ *
+ * <p>The leader decides when a lease expires, and proposes an expiry command. That command is rejected if the lease was
+ * renewed or a new leader was elected in the meantime. This check prevents a leader that was stalled for a long time
+ * from expiring leases that were kept alive through other members (etcd #15247).
  */
 @ApplyThread
 final class LeaseCommands {

@@ -8,7 +8,10 @@ import io.lockstep.proto.log.CommandBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Decodes a log entry: a format byte, then a {@link CommandBatch}. A member that can't read an entry must stop. */
+/**
+ * Decodes a log entry, which consists of one format byte followed by a {@link CommandBatch}. A member that cannot
+ * decode an entry must stop.
+ */
 public final class LogEntryDecoder {
     private static final byte FORMAT = 0x01;
 

@@ -15,8 +15,9 @@ import io.lockstep.proto.log.UpdateMember;
 import java.util.List;
 
 /**
- * Changes the member list. The list says which members the cluster should have. The leader then changes the Raft configuration accordingly,
- * step by step, and reports each step with a command as well ({@link #advance}).
+ * Executes the commands that change the replicated member list. The list says which members the cluster should have.
+ * After the list has changed, the leader changes the Raft configuration step by step until it matches. The leader
+ * records its progress with further commands, which {@link #advance} executes.
  */
 @ApplyThread
 final class MemberCommands {

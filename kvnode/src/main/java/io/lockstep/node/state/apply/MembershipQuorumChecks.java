@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Rejects membership changes that would leave too few started members for a quorum, judging by the member list alone.
- * The checks run when a call arrives, so that errors come in etcd's order, and again when the command is applied. Only
- * the second check is authoritative.
+ * Rejects membership changes that would leave too few started members to form a quorum. The checks use only the member
+ * list, and do not test whether members are reachable.
+ *
+ * <p>The checks run twice. They first run when a call arrives, so that errors are reported in the same order as in
+ * etcd. They run again when the command is applied, and only this second check is authoritative.
  */
 public final class MembershipQuorumChecks {
     private MembershipQuorumChecks() {}

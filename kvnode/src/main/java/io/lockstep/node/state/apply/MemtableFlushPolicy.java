@@ -4,15 +4,17 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when memtables are flushed to disk. The log has the writes, so a flush only shortens the replay after a crash
- * and frees memory. Each flush also adds an SST file to every changed column family. So a few writes may stay unflushed
- * for an hour; they are flushed within seconds only if their replay would be noticeably slow.
+ * Decides when RocksDB's memtables are flushed to disk. The Raft log already makes the writes durable, so a flush
+ * serves only to free memory and to shorten the replay after a crash. A flush also has a cost, because it adds an SST
+ * file to every column family that has changed. A small number of writes may therefore stay unflushed for an hour.
+ * Writes are flushed within seconds only if replaying them would be noticeably slow, or if they change the cluster's
+ * metadata (see {@code Batch}).
  *
- * <p>All members apply the same writes. With fixed limits they would all flush at the same moment, and every write
- * would wait for a flushing member. So each flush starts early, at a random fraction of the limits that differs between
- * members.
+ * <p>All members apply the same writes. With fixed limits, they would all flush at the same moment, and every write
+ * would then have to wait for a member that is flushing. To avoid this, each flush starts early, at a random fraction
+ * of the limits. The fraction differs between members.
  *
- * <p>Synchronized: the apply thread counts writes, and the housekeeping thread flushes.
+ * <p>The methods are synchronized, because the apply thread counts the writes and the housekeeping thread flushes them.
  */
 final class MemtableFlushPolicy {
     private static final double MIN_SHARE = 0.7;
@@ -26,12 +28,12 @@ final class MemtableFlushPolicy {
     private static final long MAX_AGE_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /**
-     * A batch that the apply thread has written.
+     * A batch of changes that the apply thread has written.
      *
-     * @param nanos how long it took to execute
-     * @param changesCluster whether it changed the members, the feature level, auth or the leading site. These changes
-     * must be on disk soon, because they are read before the replay, and also without one: by an older release, or if
-     * the log is lost
+     * @param nanos how long the batch took to execute
+     * @param changesCluster whether the batch changed the members, the feature level, the authentication state or the
+     *     leading site. Such changes must reach the disk soon, because a starting node reads them before it replays the
+     *     log. They are also read without any replay, by an older release or if the log is lost
      */
     record Batch(long bytes, long commands, long nanos, boolean changesCluster) {}
 

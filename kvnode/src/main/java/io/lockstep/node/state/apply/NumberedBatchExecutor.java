@@ -19,8 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Executes one batch of numbered writes. Each write is atomic by itself, with its own revision and its own checks. The
- * writes and their outcomes reach the database together, because the batch is one command.
+ * Executes one batch of numbered writes. A <em>numbered write</em> has a request id, which lets the cluster recognize a
+ * retry and return the stored outcome instead of executing the write again.
+ *
+ * <p>Each write in the batch is atomic by itself, is checked separately, and gets its own revision. The whole batch is
+ * a single command, so the writes and their stored outcomes reach the database together.
  */
 @ApplyThread
 final class NumberedBatchExecutor {

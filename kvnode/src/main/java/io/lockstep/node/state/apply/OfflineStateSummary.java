@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster id, members and revision of a state on disk, read before a node opens it. The log may be ahead of the state.
+ * The cluster id, members and revision of a state on disk, as read before a node opens that state. The Raft log may
+ * contain newer entries that are not reflected here.
  *
- * @param isEmpty whether the state has no applied entry and no keys from a backup
+ * @param isEmpty whether no log entry has been applied to the state, and the state has no keys from a backup
  */
 public record OfflineStateSummary(long clusterId, List<MemberRecord> members, boolean isEmpty, long revision) {
     private static final long CACHE_BYTES = 32L << 20;

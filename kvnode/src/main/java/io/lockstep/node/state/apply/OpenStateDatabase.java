@@ -20,9 +20,11 @@ import io.lockstep.proto.log.Command;
 import java.util.List;
 
 /**
- * The open database of the state, with its unwritten changes and everything that is derived from it. Installing a
- * snapshot replaces the whole object. Apply thread only, except for {@link #use}, {@link #ifWhole}, {@link #database},
- * {@link #compactor}, {@link #deduplication} and {@link #level}.
+ * The open RocksDB database of the replicated state, together with the changes that are not written to it yet and all
+ * in-memory data that is derived from it. When a snapshot is installed, this whole object is replaced.
+ *
+ * <p>Only the apply thread may use this class, except for these methods: {@link #use}, {@link #ifWhole},
+ * {@code stopWaiting}, {@link #database}, {@link #compactor}, {@link #deduplication} and {@link #level}.
  */
 final class OpenStateDatabase {
     private final StateDependencies dependencies;

@@ -8,7 +8,10 @@ import io.lockstep.proto.log.Command;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Predicts which single keys a batch of commands will read, for prefetching. A wrong guess only costs time. */
+/**
+ * Predicts which individual keys a batch of commands will read, so that they can be prefetched from disk. A wrong
+ * prediction costs time, but does not affect the results.
+ */
 final class PrefetchKeys {
     /** Their rows must fit into the row cache together. A row has up to 32 KiB, but most are far smaller. */
     private static final int MAX_KEYS = 2_048;

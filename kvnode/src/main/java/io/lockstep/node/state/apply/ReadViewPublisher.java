@@ -10,14 +10,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the newest view of the state to readers, and tracks the older views that they still hold. A view pins its
- * RocksDB snapshot, and with it everything that a compaction would remove from disk. So a view is invalidated if it is
- * held for too long after a newer one replaced it.
+ * Publishes the newest view of the state to readers, and tracks the older views that readers still hold. A
+ * <em>view</em> is an immutable image of the state, backed by a RocksDB snapshot. As long as a view is open, RocksDB
+ * cannot remove any data of that snapshot from disk. A view is therefore invalidated if a reader holds it for too long
+ * after a newer view has replaced it.
  *
- * <p>Locking: between a write and the publication of its view, the database is ahead of every view, and no thread may
- * take a snapshot or a checkpoint. So the apply thread writes and publishes under this object's lock, which
- * housekeeping and backups take as well. The pieces of a large batch are written without the lock, so these threads
- * also ask {@link OpenStateDatabase#ifWhole}.
+ * <p><b>Locking.</b> Between a write to the database and the publication of its view, the database is ahead of every
+ * view. No thread may take a snapshot or a checkpoint during that time. The apply thread therefore holds this object's
+ * lock while it writes and publishes, and housekeeping and backups take the same lock.
+ *
+ * <p>A very large batch is written in pieces, and those pieces are written without the lock. Housekeeping and backups
+ * therefore also use {@link OpenStateDatabase#ifWhole} to make sure that no batch is partly written.
  */
 final class ReadViewPublisher {
     private record Superseded(SnapshotReadView view, long atNanos) {}

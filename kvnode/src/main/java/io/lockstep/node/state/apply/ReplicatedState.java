@@ -29,12 +29,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The replicated state on this node's disk. This class opens and closes it, hands out views, and saves and installs
- * snapshots. {@link Applier} applies the log to it.
+ * The replicated state on this node's disk. This class opens and closes the state, provides read-only views of it, and
+ * saves and installs snapshots. {@link Applier} applies the log to the state.
  *
- * <p>Only the apply thread changes the state, through the methods marked {@link ApplyThread}. The first thread that
- * calls one of them becomes the apply thread, until {@link #handOver}. After an {@link ApplyException} the state
- * accepts no more changes.
+ * <p>Only the apply thread may change the state, using the methods that are marked with {@link ApplyThread}. The first
+ * thread that calls one of these methods becomes the apply thread, and remains so until it calls {@link #handOver}.
+ * After an {@link ApplyException}, the state accepts no more changes.
  */
 public final class ReplicatedState implements AutoCloseable {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);

@@ -17,8 +17,11 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Reads the events of a revision that a standby has received. Use it instead of {@code getEventsList}, which has only
- * the first event if {@link LogEntryDecoder} has left the others encoded. The lists parse those on each access.
+ * Reads the events of a revision that a standby site has received from the site that it follows.
+ *
+ * <p>Always use this class instead of {@code getEventsList}. In a large entry, {@link LogEntryDecoder} parses only the
+ * first event and leaves the others encoded, so {@code getEventsList} would return only the first event. The lists that
+ * this class returns parse an encoded event each time that it is accessed.
  */
 public final class RevisionEvents {
     private RevisionEvents() {}

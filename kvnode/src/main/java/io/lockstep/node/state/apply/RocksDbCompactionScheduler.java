@@ -6,11 +6,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Schedules the RocksDB compactions that RocksDB would never start by itself. They free the space of compacted history
- * and values, and combine small SST files. The code calls them merges, to distinguish them from etcd's compaction. Each
- * round looks only at what is on disk, so no work is lost in a restart, and a store of any age gets cleaned up.
+ * Schedules the RocksDB compactions that RocksDB would never start by itself. These compactions free the disk space of
+ * compacted history and of its values, and combine small SST files. The code calls them <em>merges</em>, to distinguish
+ * them from the compaction of history in etcd's API.
  *
- * <p>Synchronized: the merge thread runs the rounds, and any other thread requests one.
+ * <p>The merges run in rounds. Each round decides what to do based only on what is on disk. A restart therefore loses
+ * no pending work, and a store is cleaned up no matter how old it is.
+ *
+ * <p>The methods are synchronized, because the merge thread runs the rounds and any other thread may request a round.
  */
 final class RocksDbCompactionScheduler {
     private static final long ROUND_NANOS = TimeUnit.MINUTES.toNanos(1);

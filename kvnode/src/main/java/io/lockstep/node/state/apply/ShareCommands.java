@@ -23,7 +23,14 @@ import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.Timeline;
 import java.util.Arrays;
 
-/** Connects shared prefixes to the key space: a client's write updates the key's row, and a merge updates the key. */
+/**
+ * Keeps the ordinary key space consistent with the data of shared prefixes. A <em>shared prefix</em> is a key prefix
+ * that several sites write at the same time. In addition to its ordinary value, each key under such a prefix has a
+ * <em>row</em>, which contains its version vector and its versions.
+ *
+ * <p>When a client writes a shared key, this class updates the key's row. When a row from another site is merged, this
+ * class updates the key.
+ */
 @ApplyThread
 final class ShareCommands implements VisibleKeyWriter {
     private final ApplyBatch batch;

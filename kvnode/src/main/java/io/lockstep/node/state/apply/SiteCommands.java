@@ -17,8 +17,9 @@ import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.timeline.TermIdLists;
 
 /**
- * Executes the commands that change this site's role or replicate its source's changes. Each command returns the
- * resulting site record.
+ * Executes the commands for replication between sites. A <em>site</em> is a whole cluster, and a standby site follows
+ * another site, its <em>source</em>. These commands either change this site's role or apply changes from its source.
+ * Each command returns the resulting site record, which stores the site's role and epoch.
  */
 @ApplyThread
 final class SiteCommands {

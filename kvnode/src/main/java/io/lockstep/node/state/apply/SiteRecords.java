@@ -13,7 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads a site's record, and keeps its lists within their bounds. */
+/**
+ * Helper methods for the site record, the replicated record that says whether this site leads or follows another site,
+ * and which history it has. The methods read values from the record, and keep the record's lists within their size
+ * limits.
+ */
 public final class SiteRecords {
     /** The most timelines that a record keeps. A store whose timelines were all dropped is compared by its content. */
     private static final int MAX_TIMELINES = 1_000;

@@ -7,9 +7,11 @@ import io.lockstep.proto.site.Timeline;
 import java.util.List;
 
 /**
- * Decides which site record and revision a state gets after a restore or a forced new cluster.
+ * Decides which site record and which revision a state gets when it is restored from a backup, or when one member is
+ * forced to continue as a new cluster without the others. The site record says whether the site leads or follows
+ * another site, and which history it has.
  *
- * @param now the record in the backup, or in the state of the member that continues alone
+ * @param now the site record in the backup, or in the state of the member that continues alone
  * @param revision the newest revision of that state
  */
 public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {

@@ -20,11 +20,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides which changes of a site's role and record are allowed, and computes the new record. The epoch never falls,
- * and a site needs a new epoch to replace another one as the leading site.
+ * Decides which changes to a site's role and site record are allowed, and computes the new record. A <em>site</em> is a
+ * whole cluster, which either leads (accepts writes), follows another site, or has been superseded by a promoted site.
+ * The record's <em>epoch</em> never decreases, and a site needs a higher epoch to replace another site as the leading
+ * site.
  *
- * <p>A change of feature level 2 must give the same record as in release 0.2.0. It does, because the fields of level 3
- * are empty until a command of that level has been applied.
+ * <p>For compatibility, a command of feature level 2 must produce the same record as it does in release 0.2.0. This is
+ * the case because the fields that were added in level 3 stay empty until a command of level 3 has been applied.
  */
 public final class SiteRoleTransitions {
     /** A small limit is enough, because operators set up standbys by hand. */

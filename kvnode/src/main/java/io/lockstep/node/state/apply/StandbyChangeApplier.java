@@ -19,8 +19,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Applies the source's changes at a standby. They keep their original revisions and versions, so that a revision means
- * the same state at both sites.
+ * Applies changes at a standby site that were made at its source, the site that it follows. The changed keys keep their
+ * original revisions and versions, so that a given revision identifies the same state at both sites.
  */
 @ApplyThread
 final class StandbyChangeApplier {

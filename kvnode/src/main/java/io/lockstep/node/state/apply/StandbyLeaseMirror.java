@@ -16,9 +16,10 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mirrors the leases of the site that this one follows. The source's events name leases, but don't report grants or
- * revocations. So a lease is created here with its first key, and removed with its last. This site's limits on a
- * lease's keys don't apply.
+ * Mirrors at a standby site the leases of its source, the site that it follows. The source's events contain the lease
+ * id of each key, but they do not report when leases are granted or revoked. The standby therefore creates a lease when
+ * the first key is attached to it, and removes the lease when its last key is detached. The standby's own limits on the
+ * keys of a lease do not apply to mirrored leases.
  */
 @ApplyThread
 final class StandbyLeaseMirror {

@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * How to open a state.
+ * The settings with which a {@code ReplicatedState} is opened.
  *
  * @param directory the state's directory, which is created if absent
- * @param bootId a random number, drawn at each start of the node. Results are reported only for commands with this
- * member id and boot id
- * @param initialMembers the initial member list; used for a new state only
+ * @param bootId a random number that is generated at each start of the node. Results are reported only for commands
+ *     that were proposed with this member id and this boot id
+ * @param initialMembers the initial member list, which is used only when a new state is created
  */
 public record StateConfig(
         Path directory,

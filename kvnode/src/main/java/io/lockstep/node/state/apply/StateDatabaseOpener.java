@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Opens the state's databases: the existing one at a restart, a new one at the first start, and the one in a snapshot.
- * All share one block cache.
+ * Opens the RocksDB database of the replicated state. It opens the existing database at a restart, creates a new
+ * database at the first start, and opens the database from a snapshot when the snapshot is installed. All of these
+ * databases share one block cache.
  */
 final class StateDatabaseOpener implements AutoCloseable {
     private final StateDependencies dependencies;

@@ -3,7 +3,7 @@ package io.lockstep.node.state.apply;
 import io.lockstep.node.state.storage.RowPrefetcher;
 import java.util.function.LongSupplier;
 
-/** The configuration and dependencies that all parts of a state share. */
+/** The configuration and the dependencies that all parts of a {@code ReplicatedState} share. */
 record StateDependencies(
         StateConfig config,
         ApplyListener listener,

@@ -19,12 +19,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files of a state: {@code FORMAT}, databases in {@code db-<n>}, and {@code CURRENT}, which names the live one.
+ * Manages the directory that contains the replicated state. The directory has these entries:
  *
- * <p>Files are replaced as a whole, never changed in place. A new state is complete before CURRENT names it, and CURRENT is written before
- * FORMAT. So a directory with neither holds no state yet, whatever a crash has left in it, and one with FORMAT but without CURRENT is
- * damaged. An installed state is complete and synchronised before CURRENT names it. A database that CURRENT does not name is a leftover of
- * an interrupted install or {@link FallbackCheckpoint}, and is deleted at the next start.
+ * <ul>
+ *   <li>{@code db-<n>} is a directory with one RocksDB database. There may be several of them.
+ *   <li>{@code CURRENT} is a file that names the live database.
+ *   <li>{@code FORMAT} is a file that contains the state's format version.
+ * </ul>
+ *
+ * <p>The two files are always replaced as a whole, and never modified in place. When a state is created, its database
+ * is completed first, then CURRENT is written, and then FORMAT. A directory with neither file therefore contains no
+ * state yet, regardless of what a crash has left in it. A directory that has FORMAT but lacks CURRENT is damaged.
+ *
+ * <p>When a snapshot is installed, its database is complete and synced to disk before CURRENT names it. A database that
+ * CURRENT does not name was left behind by an interrupted installation or by a {@link FallbackCheckpoint}, and is
+ * deleted at the next start.
  */
 final class StateDirectory {
     private static final String FORMAT_FILE = DataDirEntry.STATE_FORMAT.fileName();

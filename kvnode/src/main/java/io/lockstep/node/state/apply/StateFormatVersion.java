@@ -1,13 +1,16 @@
 package io.lockstep.node.state.apply;
 
 /**
- * The format version that says which releases may open a state. It is stored in the state's directory, in its database
- * and in backups.
+ * The format version of a state, which determines the releases that may open it. The version is stored in the state's
+ * directory, in its database and in backups.
  *
- * <p>The first release accepts only version 2, and checks that before it opens the database. The version rises with the
- * {@link FeatureLevel}, on each member before it executes the first command of the new level. So a member can be
- * downgraded as long as that is safe, and gets a clear message afterwards. For the same reason, the layout of the
- * database may only change together with the level.
+ * <p>The first release accepts only version 2, and checks the version before it opens the database. The version
+ * increases together with the {@link FeatureLevel} in use. Each member raises its version just before it executes the
+ * first command of a new level.
+ *
+ * <p>As a result, a member can be downgraded for as long as a downgrade is safe. After that, the older release refuses
+ * to start and prints a clear message. To preserve this guarantee, the layout of the database may change only together
+ * with the feature level.
  */
 final class StateFormatVersion {
     static final int FIRST = 2;

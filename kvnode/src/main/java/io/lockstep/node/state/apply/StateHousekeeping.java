@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The background work of a state: flushing, removing compacted history, and invalidating views that are held for too
- * long. Each task on the background thread is short, so that a flush never waits long.
+ * Runs the background work of the replicated state. It flushes memtables, removes compacted history, and invalidates
+ * views that readers have held for too long. Each task on the background thread is short, so that a flush never has to
+ * wait long.
  */
 final class StateHousekeeping implements AutoCloseable {
     private final LongSupplier nanoTime;

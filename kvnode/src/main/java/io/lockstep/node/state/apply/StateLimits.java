@@ -5,7 +5,7 @@ import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.state.writer.DeduplicationLimits;
 import java.time.Duration;
 
-/** The limits of a state, by subject. */
+/** The limits of a {@code ReplicatedState}, grouped by subject. */
 public record StateLimits(
         Batch batch, Flush flush, Memory memory, Maintenance maintenance, DeduplicationLimits deduplication) {
     public StateLimits(Batch batch, Flush flush, Memory memory, Maintenance maintenance) {
@@ -13,13 +13,15 @@ public record StateLimits(
     }
 
     /**
-     * Limits a batch: the commands that are written, published and answered together.
+     * The limits on a batch. A batch is a group of commands whose changes are written to the database and published
+     * together, and whose results are reported together.
      *
      * @param bytes a batch ends once its changes reach this size
      * @param commands a batch ends after this many commands
-     * @param commandChangeBytes the most that one command may change. It decides outcomes, so it must be the same on
-     *     every member: only tests override the default
-     * @param pieceBytes a larger batch is written in pieces of this size. A piece takes up to three times as much heap
+     * @param commandChangeBytes the maximum size of the changes of one command. This limit determines whether a command
+     *     is rejected, so it must be the same on every member. Only tests override the default
+     * @param pieceBytes a batch that is larger than this is written in pieces of this size. A piece takes up to three
+     *     times its size in heap
      */
     public record Batch(long bytes, int commands, long commandChangeBytes, long pieceBytes) {
         public Batch(long bytes, int commands, long commandChangeBytes) {

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the rows of the column family for metadata. {@code docs/internals/disk-format.md} lists them. */
+/**
+ * Reads and writes the rows of the RocksDB column family that stores the state's metadata.
+ * {@code docs/internals/disk-format.md} lists these rows.
+ */
 final class StateMetadataRows {
     private static final byte[] IDENTITY_ROW = row("identity");
     private static final byte[] POSITION_ROW = row("position");

@@ -1,6 +1,9 @@
 package io.lockstep.node.state.apply;
 
-/** The state directory cannot be used; the message is one line for the person who starts the node. */
+/**
+ * Thrown when the state directory cannot be used. The message is a single line, written for the person who starts the
+ * node.
+ */
 public final class StateOpenException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -18,10 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns the state of a backup into the initial state of a new cluster. Keys, leases and users stay; members, alarms and
- * the position in the log are replaced. All initial members start with the same state and an empty log.
+ * Turns the state from a backup into the initial state of a new cluster. Keys, leases and users are kept. The member
+ * list and the position in the log are replaced, and the alarms are cleared. All initial members of the new cluster
+ * start with the same state and an empty log.
  *
- * <p>A member that continues its cluster alone converts its own state in the same way: see {@link Cause}.
+ * <p>A member that continues as a cluster of its own, without the other members, converts its own state in the same
+ * way; see {@link Cause}.
  */
 public final class StateRestorer {
     private static final Logger LOG = LoggerFactory.getLogger(StateRestorer.class);
@@ -29,7 +31,7 @@ public final class StateRestorer {
     /** The first state format that supports following another site. */
     private static final int SITES_FORMAT = StateFormatVersion.of(2);
 
-    /** Why a state begins a new log. */
+    /** The reason why a state starts again with an empty log. */
     public enum Cause {
         /** A new cluster is restored from a backup. */
         RESTORED,
@@ -43,6 +45,8 @@ public final class StateRestorer {
     }
 
     /**
+     * The changes that turn the old state into the initial state of the new cluster.
+     *
      * @param bumpRevisions how many revisions to skip, so that no revision that a client saw after the backup is used
      *     again
      * @param markCompacted whether watches from before the restore are notified that they missed changes

@@ -1,13 +1,14 @@
 package io.lockstep.node.state.apply;
 
 /**
- * How much disk and memory the state takes.
+ * How much disk space and memory the replicated state uses.
  *
- * @param fileBytes live tables
- * @param memoryBytes memtables, which are not compressed and keep overwritten rows
- * @param inUseBytes an estimate of what a full compaction would leave
- * @param removedBytes an upper bound for the history that this process has compacted, but that is still in the files
- * @param inheritedBytes the same for history that was compacted before this process started
+ * @param fileBytes the size of RocksDB's live table files
+ * @param memoryBytes the size of the memtables, which are not compressed and still contain overwritten rows
+ * @param inUseBytes an estimate of the size that would remain after a full RocksDB compaction
+ * @param removedBytes an upper bound on the size of the history that this process has compacted, but that is still in
+ *     the files
+ * @param inheritedBytes the same upper bound for history that was compacted before this process started
  */
 public record StateSizes(long fileBytes, long memoryBytes, long inUseBytes, long removedBytes, long inheritedBytes) {
     public long totalBytes() {

@@ -14,11 +14,17 @@ import io.lockstep.node.state.mvcc.WriteTxnRangeReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one transaction in etcd's order. First the comparisons choose the branches. Then all puts in the chosen
- * branches are checked, and then all ranges. Finally the steps run, and each sees the changes of earlier ones. The
- * other branches are ignored.
+ * Executes one transaction, in the same order of steps as etcd:
  *
- * <p>A nested transaction may have 390,000 steps, so their responses share a header.
+ * <ol>
+ *   <li>The comparisons select a branch of the transaction, and of each nested transaction. The other branches are
+ *       ignored.
+ *   <li>All puts in the selected branches are validated.
+ *   <li>All range reads in the selected branches are validated.
+ *   <li>The operations are executed, and each sees the changes of the earlier ones.
+ * </ol>
+ *
+ * <p>With nesting, a transaction may have 390,000 operations. To save memory, their responses share one header object.
  */
 @ApplyThread
 final class TxnExecutor {

@@ -1,8 +1,11 @@
 /**
- * Applies the log to the replicated state. Start with {@code Applier}, which executes the commands, and
- * {@code CommandKind}, the table of all commands. The apply thread (JRaft's FSM thread) is the only writer;
- * {@code ReplicatedState} is the entry point for other packages. No outcome depends on a clock, random numbers or the
- * order of a hash map, so all members reach the same state.
+ * Applies the Raft log to the replicated state. Start reading at {@code Applier}, which executes the commands, and at
+ * {@code CommandKind}, which is the table of all commands. Other packages use {@code ReplicatedState} as their entry
+ * point.
+ *
+ * <p>Only the apply thread, which is JRaft's state machine (FSM) thread, changes the state. The outcome of a command
+ * never depends on a clock, on random numbers or on the iteration order of a hash map, so all members reach the same
+ * state.
  */
 @NullMarked
 package io.lockstep.node.state.apply;
