@@ -6,25 +6,33 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The latest boots of a member. They prove that its disk was rolled back, or belongs to another history. This class has
- * no clock or I/O.
+ * The record of a member's latest boots (starts of its node). The record can prove that the member's disk was rolled
+ * back to an earlier state, or that the disk belongs to a different history of the cluster. This class has no clock or
+ * I/O.
  *
- * <p><b>Problem.</b> An older copy of a data directory is consistent in itself, but lacks votes and entries that the
- * others rely on. And two restores of one file have the same ids, terms and indexes, but different entries.
+ * <p><b>Problem.</b> An older copy of a data directory is internally consistent, but it lacks votes and entries that
+ * the other members rely on. Similarly, two clusters that were restored from the same file have the same ids, terms and
+ * indexes, but different entries.
  *
- * <p><b>Rule.</b> At each boot, the member generates a random boot id. It stores the id with the term and the last
- * index that it finds on disk. While it runs, it reports its boot id, its term and its applied index to the others,
- * which store the newest report. When two members connect, each checks what the other remembers of it. Its disk must
- * know that boot id, and must have had that term and that entry when that boot ended.
+ * <p><b>Rule.</b> At each boot, the member generates a random boot id. It stores the id together with the term and the
+ * last index that it finds on disk. While the member runs, it reports its boot id, its term and its applied index to
+ * its peers, and each peer stores the newest report. When two members connect, each one compares its own disk with the
+ * report that the other has stored about it. The disk must contain the reported boot id. It must also have reached the
+ * reported term and index by the time that boot ended.
  *
- * <p><b>Why a healthy disk always passes.</b> A member reports only what is durable. Its term never decreases, and an
- * applied entry is committed, so no leader removes it. The check uses what the next boot found, so catching up hides no
- * loss. A boot is reported only once the member can have voted or stored an entry in it. So a clone that runs at
- * another address, where no member reaches it, leaves no boot id that the original lacks.
+ * <p><b>Why a healthy disk always passes.</b> A member reports only what is already durable. Its term never decreases,
+ * and no leader removes an applied entry, because such an entry is committed.
  *
- * <p>In {@link Progress}, a boot's number is called "run", and its id "mark".
+ * <p>The term and index at the end of a boot are those that the next boot found on disk. A member therefore can't hide
+ * a loss by catching up with the leader afterwards.
  *
- * @param starts what the disk held at each of the latest boots, oldest first
+ * <p>A member reports a boot only once it may have voted or stored an entry during that boot. Suppose that a clone of
+ * the member runs at another address, where no peer reaches it. The clone never reports its boot, so the peers store no
+ * boot id that the original disk lacks.
+ *
+ * <p>In the {@link Progress} message, a boot's sequence number is called "run", and its id is called "mark".
+ *
+ * @param starts the term and the index that were on disk at each of the latest boots, oldest first
  */
 public record BootHistory(List<Progress> starts) {
     /** The number of boots kept. If a peer remembers an older boot than these, its report proves nothing. */

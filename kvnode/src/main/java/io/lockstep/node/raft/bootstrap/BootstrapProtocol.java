@@ -29,31 +29,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nonce exchange by which the initial members (the <i>founders</i>) bootstrap a cluster. It decides whether a
- * founder with a new data directory may start to vote.
+ * The protocol by which the initial members (the <i>founders</i>) bootstrap a cluster. The founders exchange nonces to
+ * decide whether a founder with a new data directory may start to vote.
  *
- * <p><b>Problem.</b> A member whose disk was wiped looks like one that was never started. Under its old identity it
- * would vote again in terms in which it has voted, and count as a copy of entries that it has lost. With two such
- * members out of three, the cluster can lose acknowledged writes.
+ * <p><b>Problem.</b> A member whose disk was wiped looks like a member that was never started. If it ran under its old
+ * identity, it could vote a second time in the same term, and it would be counted as a replica of entries that it has
+ * lost. If this happens to two members out of three, the cluster can lose acknowledged writes.
  *
- * <p><b>Rule.</b> Each data directory gets a random nonce. A member with an empty directory sends it to every other
- * founder. The answer depends on the founder that receives it:
+ * <p><b>Rule.</b> Each data directory gets a random nonce. A founder with an empty directory sends its nonce to every
+ * other founder. The response depends on the state of the receiver:
  *
  * <ul>
- * <li>If it has not bootstrapped yet, it stores the sender's nonce on disk, and then answers with its own.
- * <li>If it has bootstrapped, it stores nothing, and answers with the nonce that it knows for the sender.
+ *   <li>If the receiver has not bootstrapped yet, it stores the sender's nonce on disk, and then responds with its own
+ *       nonce.
+ *   <li>If the receiver has already bootstrapped, it stores nothing, and responds with the nonce that it has on record
+ *       for the sender.
  * </ul>
  *
- * <p>The sender bootstraps once every founder knows its current nonce: it records this on disk and starts to vote. If a
- * founder that has bootstrapped knows another nonce or none, this disk is not the one that took part, and the member
- * never starts with it.
+ * <p>Once every founder knows the sender's current nonce, the sender bootstraps: it records that fact on disk and
+ * starts to vote. But a founder that has already bootstrapped may have a different nonce on record for the sender, or
+ * none. In that case the sender's disk is not the disk that took part in the bootstrap, and the sender never starts
+ * with it.
  *
- * <p><b>Why no founder is left out.</b> A member bootstraps only after it has exchanged nonces with all others. So it
- * knows the nonces of those that have not bootstrapped yet. Nonces survive restarts, so founders may start and stop in
- * any order meanwhile.
+ * <p><b>Why no founder is locked out.</b> A founder bootstraps only after it has exchanged nonces with all other
+ * founders. It therefore knows the nonces of the founders that have not bootstrapped yet, and accepts them later.
+ * Nonces survive restarts, so the founders may start and stop in any order during the bootstrap.
  *
- * <p><b>Why a majority is not enough.</b> Two wiped founders of three would bootstrap a second, empty cluster with the
- * same id, and outvote the member that has the data.
+ * <p><b>Why a majority is not enough.</b> If two out of three founders were wiped, they would bootstrap a second, empty
+ * cluster with the same id, and would outvote the member that still has the data.
  */
 public final class BootstrapProtocol {
     /** The name of the bootstrap call. It must not change, because members of all releases send it. */

@@ -24,16 +24,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Runs the first start of an initial member (a <i>founder</i>) on a thread of its own: bootstraps the cluster, starts
- * JRaft's node, and holds the first election.
+ * Runs the first start of an initial member (a <i>founder</i>) on a separate thread. The thread bootstraps the cluster,
+ * starts JRaft's node, and triggers the first election.
  *
- * <p>Founders start together, so their election timeouts end together too. They would wait for a whole timeout, and
- * then often split the vote. Instead, the founder with the lowest id starts an election as soon as the others can vote.
- * This only saves time: if it fails, the usual timeouts start an election.
+ * <p>Founders usually start at the same time, so their election timeouts also expire at the same time. They would wait
+ * for a whole timeout, and then often split the vote. To avoid that, the founder with the lowest id starts an election
+ * as soon as the other founders can vote. This is only an optimisation: if that election fails, the usual timeouts
+ * start another one.
  *
- * <p>This class also runs for a founder that has lost its disk, if no other member answered at its start. If that
- * founder is to be replaced, a second thread keeps probing the others. {@link BootstrapProtocol} alone would not detect the
- * loss: the settings may give another cluster id by now, and then the others refuse its calls.
+ * <p>This class also runs for a founder that has lost its disk, if no other member responded when that founder started.
+ * If the founder is configured to be replaced after such a loss, a second thread keeps asking the other members whether
+ * the cluster is already running. {@link BootstrapProtocol} alone would not always detect the loss, because the
+ * founder's settings may yield a different cluster id by now, and the other members would then refuse its calls.
  */
 public final class BootstrapRunner implements AutoCloseable {
     private static final String CAN_VOTE = "voting";

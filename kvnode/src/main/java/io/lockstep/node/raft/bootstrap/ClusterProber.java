@@ -19,9 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Asks other members about the state of their cluster, before this node takes part in it. A probe is a join request
- * without an address, so members of every release answer it and change nothing. All members are asked at once, and the
- * methods block until the last one has answered or timed out.
+ * Asks other members about the state of their cluster, before this node takes part in that cluster.
+ *
+ * <p>A probe is a join request that contains no address, so members of every release respond to it without changing
+ * anything. The methods ask all members concurrently, and block until the last member has responded or timed out.
  */
 public record ClusterProber(List<PeerAddress> members, Optional<PeerTls> tls) {
     public ClusterProber {

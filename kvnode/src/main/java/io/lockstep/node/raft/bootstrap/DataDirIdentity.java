@@ -19,17 +19,21 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * Reads and writes the FORMAT file, which says which member owns a data directory and which versions can read it.
+ * Reads and writes the FORMAT file, which records which member owns a data directory and which versions of Lockstep can
+ * read the directory.
  *
- * <p><b>Problem.</b> A directory may belong to another member, or have lost a part that was on a separate disk. A
- * member that starts with it may vote twice in a term, or count as a copy of entries that it doesn't have.
+ * <p><b>Problem.</b> A data directory may belong to another member, or it may have lost a part that was stored on a
+ * separate disk. A member that starts with such a directory may vote twice in one term, or be counted as a replica of
+ * entries that it doesn't have.
  *
- * <p><b>Rule.</b> The first start writes the record of {@link BootstrapProtocol}, then this file, and only then anything else.
- * Later starts require both, with this member's own ids.
+ * <p><b>Rule.</b> On its first start, a member writes the bootstrap record of {@link BootstrapProtocol}, then the
+ * FORMAT file, and only then any other data. On later starts, both files must exist, and the stored ids must be this
+ * member's own.
  *
- * <p><b>Why this is enough.</b> A crash can leave the record without the file, and then there is no Raft data yet. So a
- * file without the record means that the Raft data is lost, and Raft data without the file means that somebody removed
- * the file.
+ * <p><b>Why this is enough.</b> A crash during the first start can leave the bootstrap record without the FORMAT file,
+ * but no Raft data exists at that point. No crash can explain the other incomplete states. If the FORMAT file exists
+ * without the bootstrap record, the Raft data has been lost. If Raft data exists without the FORMAT file, somebody has
+ * removed that file.
  */
 public final class DataDirIdentity {
     private static final int FORMAT = 1;

@@ -33,9 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops this member if its peers prove that its disk was rolled back. This is the shell around {@link BootHistory}: it stores
- * that history in a file, and exchanges progress reports with the other members. No write waits for any of this. The
- * file and the wire format call a boot a "run", and its id a "mark".
+ * Stops this member if its peers prove that its disk was rolled back to an earlier state.
+ *
+ * <p>{@link BootHistory} makes the decision, and this class does the I/O for it: it stores the boot history in a file,
+ * and exchanges progress reports with the other members. Client writes never wait for this work. In the file and in the
+ * wire format, a boot is called a "run", and its id is called a "mark".
  */
 public final class DiskRollbackDetector implements HandshakeVerifier {
     /** The name of the call that carries a report. Releases before 0.4.0 answer it with STOPPED. */

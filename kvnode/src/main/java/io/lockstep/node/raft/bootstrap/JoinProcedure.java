@@ -22,18 +22,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins a running cluster, on behalf of a node with an empty data directory.
+ * Makes a node with an empty data directory join a running cluster.
  *
- * <p><b>Problem.</b> The node knows only the peer address under which it was added. It must learn its id, its
- * incarnation, the cluster's id and the other members. A member whose disk was wiped looks the same, but must not vote
- * under an identity whose log it has lost.
+ * <p><b>Problem.</b> The node knows only the peer address under which it was added to the cluster. It must learn its
+ * member id, its incarnation, the cluster id and the other members. A member whose disk was wiped looks exactly like
+ * such a new node. But that member must not get its old identity back and vote, because it has lost the log that
+ * belongs to the identity.
  *
- * <p><b>Rule.</b> The node generates a nonce, stores it, and sends it to the members that it knows of. The cluster
- * records the nonce in its log before it answers, and from then on accepts no other nonce for this member. If the
- * answer is lost, the node asks again with the same nonce.
+ * <p><b>Rule.</b> The node generates a nonce, stores it on disk, and sends it to the members that it knows of. The
+ * cluster records the nonce in its log before it responds, and from then on accepts no other nonce for this member. If
+ * the response is lost, the node retries with the same nonce.
  *
- * <p>A node may also ask to replace the member that had its address. The cluster first names that member, and the node
- * stores it before it asks again: see {@code LostMemberReplacement}.
+ * <p>A node may also ask to replace the member that previously had its address. In that case, the cluster first
+ * responds with the identity of the previous member. The node stores this identity, and then repeats its request. See
+ * {@code LostMemberReplacement}.
  */
 public final class JoinProcedure {
     private static final Logger LOG = LoggerFactory.getLogger(JoinProcedure.class);

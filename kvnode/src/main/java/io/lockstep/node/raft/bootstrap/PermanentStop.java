@@ -5,8 +5,9 @@ import java.io.IOException;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops this member, and makes every later start fail for the same reason. A restart alone must not undo the decision, because the peer
- * that supplied the evidence may be down by then.
+ * Stops this member, and records the reason on disk so that every later start fails with the same reason. The record is
+ * needed because the peer that supplied the evidence may be down at the next start, and a mere restart must not undo
+ * the decision.
  */
 public final class PermanentStop {
     private PermanentStop() {}

@@ -14,14 +14,16 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
- * Ends the split brain that arises when two members of one cluster each force a new cluster. It stops one of them.
+ * Ends the split brain that arises when two members of the same cluster are each forced to start a new cluster (like
+ * etcd's {@code --force-new-cluster}). It does so by stopping one of the two members.
  *
- * <p><b>Problem.</b> A member probes the others before it forces a new cluster. But it can't see one that is down, or
- * that is forcing one at the same moment. Both clusters then accept writes under one cluster id, and neither contacts
- * the other.
+ * <p><b>Problem.</b> Before a member forces a new cluster, it probes the other members. But the probe can't detect a
+ * member that is down, or that is forcing a new cluster at the same moment. Both new clusters then accept writes under
+ * the same cluster id, and neither contacts the other.
  *
- * <p><b>Rule.</b> As long as a forced member is alone, it keeps probing the addresses of its former peers. It stops
- * permanently if it finds another forced member that has run for longer, or whose cluster has grown.
+ * <p><b>Rule.</b> A member that has forced a new cluster keeps probing the addresses of its former peers for as long as
+ * it is the only member of that cluster. If it finds a former peer that has also forced a new cluster, it stops
+ * permanently in two cases: the peer has been running for longer, or the peer's cluster has gained members.
  */
 public final class SplitBrainGuard implements AutoCloseable {
 

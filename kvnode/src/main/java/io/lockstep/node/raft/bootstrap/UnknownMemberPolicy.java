@@ -7,15 +7,17 @@ import io.lockstep.node.raft.jraft.RaftNode;
 import io.lockstep.node.raft.lifecycle.GroupContext;
 
 /**
- * Decides whether to accept a node that claims to be a member but is not in the member list.
+ * Decides whether to accept a node that claims to be a member but is not in this node's member list.
  *
- * <p>The claim may be true: after a crash, the list on disk may be older than the log. So the node is accepted as long
- * as the log names other members, and the list is read again once the log is replayed.
+ * <p>The claim may be true, because after a crash the member list on disk may be older than the log. The unknown node
+ * is therefore accepted as long as the Raft configuration in the log contains any member besides this one. The member
+ * list is read again once the log has been replayed.
  *
- * <p>But a single-member cluster cannot gain a member without this node, and its leader knows every member that it has
- * ever added. If an unknown member connects to that leader, there are two explanations. Either this node has lost its
- * disk and bootstrapped a second time, or its disk was rolled back to when it was alone. Two clusters with one identity
- * would then answer clients (a split brain), so this node stops.
+ * <p>A single-member cluster is different. It cannot gain a member without this node, and as its leader, this node
+ * knows every member that it has ever added. If an unknown member connects to such a leader, there are two
+ * explanations. Either this node has lost its disk and bootstrapped a second time, or its disk was rolled back to a
+ * time when it was the only member. In both cases, two clusters with the same identity would serve clients (a split
+ * brain), so this node stops.
  */
 public final class UnknownMemberPolicy {
     private final GroupContext context;
