@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finishes the migration of a RocksDB log to segments on a background thread. Each append also migrates a piece, but an
- * idle cluster has too few appends.
+ * Uses a background thread to finish migrating the Raft log from its old format (RocksDB) to segment files. Each append
+ * to the log also migrates some entries, but an idle cluster appends too rarely to finish the migration that way.
  */
 public final class BackgroundLogMigrator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundLogMigrator.class);

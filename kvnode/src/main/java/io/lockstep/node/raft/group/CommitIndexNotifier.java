@@ -14,17 +14,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the leader's commit index to the other members as soon as it advances.
+ * Sends the leader's commit index to the other members as soon as the index advances.
  *
- * <p><b>Problem.</b> Without this, a follower learns that an entry is committed from the next heartbeat, or from the
- * next entry once it has synced that one to disk. At low load, that wait is most of the time until a write can be read
- * on the follower.
+ * <p><b>Problem.</b> Without these notifications, a follower learns that an entry is committed only from the next
+ * heartbeat, or after it has received the next entry and synced it to disk. At low load, this wait accounts for most of
+ * the time until a write can be read on the follower.
  *
- * <p><b>Rule.</b> A notification gets no response, and is dropped if the member reads too slowly. A lost one is not
- * resent, because entries and heartbeats carry the commit index too.
+ * <p><b>Rule.</b> A notification gets no response, and the leader drops it if the receiver reads too slowly. A lost
+ * notification is not resent, because entries and heartbeats carry the commit index too.
  *
- * <p><b>Why it is safe.</b> The message names the leader's term, and JRaft handles it like a heartbeat of that term:
- * {@code SelfAddressedRaftRequests.learnCommitted}. So an old message can't commit anything.
+ * <p><b>Why it is safe.</b> A notification contains the leader's term, and the receiver passes it to JRaft as a
+ * heartbeat of that term (see {@code SelfAddressedRaftRequests.learnCommitted}). An outdated notification therefore
+ * can't commit anything.
  */
 final class CommitIndexNotifier {
     static final String KIND = "committed";

@@ -21,11 +21,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects JRaft to our state machine. JRaft calls it on its FSM thread, which is the apply thread.
+ * Connects JRaft to Lockstep's state machine. JRaft calls this class on its state machine (FSM) thread, which the rest
+ * of the code calls the apply thread.
  *
- * <p>Nothing may be thrown into JRaft from here. After an exception JRaft would count the whole batch as applied, let
- * reads through that wait for it, and forget the closures of its entries. So every failure rolls the iterator back to
- * what is really applied, and stops the node.
+ * <p>This class must never throw an exception into JRaft. After an exception, JRaft would consider the whole batch of
+ * entries applied, release the reads that wait for the batch, and never run the completion callbacks (closures) of its
+ * entries. On any failure, this class instead rolls JRaft's iterator back to the last entry that was really applied,
+ * and stops the node.
  */
 final class JRaftStateMachineAdapter extends StateMachineAdapter {
     private final StateMachine state;

@@ -28,9 +28,9 @@ import java.util.stream.Stream;
 /**
  * Applies a stopped member's snapshot and log to its state, without starting a Raft group.
  *
- * <p>A member can't know which entries at the end of its log were committed: the leader acknowledges a write before the
- * followers learn of the commit. So all of them are applied. An uncommitted entry is a write whose client got no
- * answer, or an unknown outcome.
+ * <p>A member can't know which of the last entries in its log were committed, because the leader acknowledges a write
+ * before the followers learn of the commit. This class therefore applies all entries. That may include uncommitted
+ * entries. The client of such a write got either no response, or a response saying that the outcome is unknown.
  */
 public final class OfflineLogReplay {
     /** The last entry of a log. Raft compares two logs by its term first, and only then by its index. */

@@ -61,11 +61,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's part in the Raft group, and the only access to JRaft for other packages.
+ * Runs this member's part of the Raft group. Other packages use JRaft only through this class.
  *
- * <p>{@link #start} either fails with a one-line message, or returns a group that works. If the directory of a founder
- * is empty, the founders first bootstrap the cluster in the background. Until then there is no leader. Any thread may
- * call the methods. Starting and closing block, and {@link #status} may wait for JRaft's locks.
+ * <p>{@link #start} either fails with a one-line message, or returns a working group. If this node is an initial member
+ * and its data directory is empty, the initial members first bootstrap the cluster in the background. There is no
+ * leader until they have finished.
+ *
+ * <p>Any thread may call the methods. Starting and closing the group block, and {@link #status} may wait for JRaft's
+ * locks.
  */
 public final class RaftGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets the leader read and change the Raft configuration, and reports the replication progress of the other members.
- * Any thread may call it. Calls never wait for the network, but some wait for JRaft's lock.
+ * Any thread may call the methods. They never wait for the network, but some of them wait for JRaft's lock.
  */
 public final class RaftMembershipAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMembershipAdmin.class);

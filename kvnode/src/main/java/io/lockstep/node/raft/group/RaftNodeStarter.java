@@ -36,7 +36,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Starts JRaft's node, unless the log, the vote, the snapshots and the state contradict each other. */
+/**
+ * Starts JRaft's node. It first compares the log, the stored vote, the snapshots and the state, and refuses to start if
+ * they contradict each other.
+ */
 final class RaftNodeStarter implements GroupLifecycle.Starter {
     private final GroupContext context;
     private final RaftConfig config;

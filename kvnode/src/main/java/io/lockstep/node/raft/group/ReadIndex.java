@@ -19,21 +19,24 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Determines the commit index for linearizable reads (Raft thesis, section 6.4).
+ * Determines the commit index that a linearizable read must wait for (Raft thesis, section 6.4).
  *
- * <p><b>Problem.</b> The leader knows what is committed, but a leader that was replaced without knowing it doesn't know
- * the newest writes. So a majority must confirm that it still leads.
+ * <p><b>Problem.</b> The leader knows which entries are committed. But a leader may have been replaced without
+ * noticing, and then it doesn't know the newest writes. A majority must therefore confirm that it is still the leader.
  *
- * <p><b>Rule.</b> The leader notes the newest committed entry. Then it asks the voters for their terms. A voter that is
- * still in the leader's term confirms the leader, and the index is valid once a majority has done so.
+ * <p><b>Rule.</b> The leader notes the index of the newest committed entry, and then asks the voters for their terms. A
+ * voter confirms the leader if it is still in the leader's term. The noted index is valid once a majority has confirmed
+ * the leader.
  *
- * <p><b>Why it is safe.</b> A newer leader needs the votes of a majority first, and a voter makes the new term durable
- * before its vote counts. Two majorities share a member. So if a majority is still in the old term after the read has
- * begun, no newer leader had committed anything before that.
+ * <p><b>Why it is safe.</b> A newer leader first needs the votes of a majority, and each voter makes the new term
+ * durable before its vote counts. Any two majorities have a member in common. So if a majority is still in the old term
+ * after the read has begun, no newer leader can have committed anything before the read began.
  *
- * <p>It does not matter how the leader learns a voter's term. A follower that asks for the index sends its own term
- * along, and where two members are a majority, the leader asks nobody else. JRaft makes the same check with heartbeats,
- * which wait for its locks and wake several of its threads on both sides.
+ * <p>It does not matter how the leader learns a voter's term. A follower that asks for the read index includes its own
+ * term in the request. If the leader and that follower already form a majority, the leader asks no other voter.
+ *
+ * <p>JRaft can make the same check with heartbeats. This class exists because those heartbeats wait for JRaft's locks,
+ * and wake several of its threads on both the leader and the followers.
  */
 final class ReadIndex {
     static final String KIND = "term";

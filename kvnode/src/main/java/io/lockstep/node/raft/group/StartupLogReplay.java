@@ -11,17 +11,19 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Replays the log at startup, up to the last entry that this member had applied. That needs no other member.
+ * Replays the log at startup, up to the last entry that this member had applied before it stopped. The replay does not
+ * need any other member.
  *
- * <p><b>Problem.</b> The state on disk is as old as its last flush, which may be an hour ago. The log has the later
- * entries, but JRaft applies them only when a leader says that they are committed. Without a majority, stale reads
- * would lack that hour.
+ * <p><b>Problem.</b> The state on disk is only as recent as its last flush, which may have been an hour ago. The log
+ * contains the later entries, but JRaft applies them only after a leader has confirmed that they are committed. If no
+ * majority is available, stale reads would miss that hour of writes.
  *
- * <p><b>Rule.</b> The log records the last applied entry in its watermark file, which is synced every two seconds. At
- * startup, this class applies the log up to that entry before JRaft runs.
+ * <p><b>Rule.</b> The last applied entry is recorded in the log's watermark file ({@code log.mark}), which is synced
+ * every two seconds. At startup, this class applies the log up to the recorded entry before JRaft runs.
  *
- * <p><b>Why it is safe.</b> An applied entry is committed. If the log has an entry with its index and term, it also has
- * the same entries before it. If the record is lost or old, the leader only has to confirm more entries.
+ * <p><b>Why it is safe.</b> An entry that was applied is committed. If the log contains an entry with the recorded
+ * index and term, Raft guarantees that all earlier entries in the log match the committed ones too. If the record is
+ * lost or outdated, the only consequence is that more entries wait for the leader's confirmation.
  */
 final class StartupLogReplay {
     static final int SYNC_SECONDS = 2;

@@ -1,6 +1,6 @@
 /**
- * Puts the parts of the Raft group together, and offers proposals, read indexes and changes of members to the other packages. Any
- * thread may call RaftGroup.
+ * Assembles the Raft group from its parts. Through {@code RaftGroup}, other packages propose entries, obtain read
+ * indexes and change the membership. Any thread may call {@code RaftGroup}.
  */
 @NullMarked
 package io.lockstep.node.raft.group;
