@@ -8,14 +8,17 @@ import java.nio.LongBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's options, with a faster way to compute the same checksums of log entries.
+ * A subclass of JRaft's options that makes JRaft use a faster implementation of its checksum for log entries. The
+ * checksum values stay the same.
  *
- * <p>JRaft computes a CRC-64 byte by byte, once on the leader and twice on each follower. With large values that costs
- * a quarter of all CPU time. JRaft has no setting for another implementation. But it keeps an instance for each thread,
- * and calls {@link #isEnableLogEntryChecksum} on that thread before each use. So that method installs ours.
+ * <p>JRaft computes a CRC-64 of each entry byte by byte, once on the leader and twice on each follower. With large
+ * values, this costs a quarter of all CPU time. JRaft has no setting to choose another implementation. However, it
+ * keeps one checksum object per thread, and calls {@link #isEnableLogEntryChecksum} on that thread before each use.
+ * This class overrides that method to replace the thread's checksum object with a faster one.
  *
- * <p>A follower verifies each entry that arrives, and then computes the same checksum again to append it. So the
- * checksums of the last large arrays are cached. That is safe because nothing changes the data of an entry.
+ * <p>A follower verifies the checksum of each entry that arrives, and then computes the same checksum again when it
+ * appends the entry. To save the second computation, the checksums of the most recent large arrays are cached. The
+ * cache is safe because the data of an entry is never modified.
  */
 class FastChecksumRaftOptions extends RaftOptions {
     private static final ThreadLocal<CRC64> OF_JRAFT = JRaftInternals.get().checksums();

@@ -8,12 +8,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Makes a follower with a small heap refuse entries while too many wait in memory for the apply thread. The leader
- * sends them again. Event loops call it, and read JRaft's counters without its lock.
+ * Makes a follower with a small heap refuse new entries while too many earlier entries are waiting in memory for the
+ * apply thread. The leader resends the refused entries later. Event loops call this class, which reads JRaft's counters
+ * without taking JRaft's lock.
  *
- * <p>Lowering JRaft's own limit instead could stop the cluster. A new leader commits nothing until a majority has its
- * whole log, so a follower must accept a larger member's uncommitted entries. This limit therefore applies only while
- * the backlog can shrink without the leader.
+ * <p>JRaft has its own limit on the entries in memory, but lowering that limit could block the whole cluster. A new
+ * leader commits nothing until a majority has stored its whole log. A follower must therefore accept all uncommitted
+ * entries of a leader that has more memory. For this reason, the limit of this class applies only while the follower
+ * can reduce its backlog without any help from the leader.
  *
  * @param isApplying whether some committed entries are not applied yet
  */

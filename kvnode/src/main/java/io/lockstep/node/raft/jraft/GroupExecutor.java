@@ -11,11 +11,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the tasks of a JRaft group, above all the wake-ups of its replicators. Its threads end when idle.
+ * Runs the background tasks of a JRaft group. Most importantly, these tasks wake the replicators, which are JRaft's
+ * objects that each send the log to one follower. The executor's threads exit when they are idle.
  *
- * <p>Its queue is unbounded on purpose. A single RejectedExecutionException while JRaft wakes its replicators leaves a
- * gap in the leader's log (JRaft #1271). The length of the queue is limited by the number of wake-ups, and these by the
- * bounds of the log.
+ * <p>The queue is unbounded on purpose. If the executor rejected even one task while JRaft wakes its replicators, the
+ * RejectedExecutionException would leave a gap in the leader's log (JRaft #1271). The queue still can't grow without
+ * limit: its length is bounded by the number of wake-ups, and that number is bounded by the limits of the log.
  */
 public final class GroupExecutor extends ThreadPoolExecutor {
     private static final int THREADS = 32;

@@ -8,12 +8,15 @@ import com.alipay.sofa.jraft.error.RaftError;
 import java.nio.ByteBuffer;
 
 /**
- * Appends an entry to the leader's log and sends it to the followers, on the calling thread.
+ * Appends an entry to the leader's log and sends it to the followers, all on the calling thread.
  *
- * <p>{@link NodeImpl#apply} passes an entry to a thread that gathers batches, which wakes a thread for each follower,
- * which wakes the event loop to send it. Our entries are batches already, and come from that event loop. So this class
- * calls the private method that the first of those threads would call. It checks the role and the term under JRaft's
- * lock, and refuses an entry if the log has no space.
+ * <p>JRaft's public method, {@link NodeImpl#apply}, involves several threads. It hands the entry to a thread that
+ * collects entries into batches. That thread wakes one thread per follower, and each of those wakes the event loop to
+ * send the entry. Lockstep needs none of these steps, because its entries are already batches, and they are proposed on
+ * that same event loop.
+ *
+ * <p>This class therefore directly calls the private JRaft method that the batching thread would call. That method
+ * checks the role and the term under JRaft's lock, and refuses the entry if the log has no space for it.
  */
 public final class InlineLogAppender {
     private final NodeImpl jraft;

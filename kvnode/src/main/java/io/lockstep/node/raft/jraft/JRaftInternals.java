@@ -26,10 +26,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All access to JRaft's private members. They are resolved together before a node starts, so that another version of
- * JRaft fails the start, and not an election. docs/internals/adr/0001-jraft.md says why each is needed.
+ * Provides all access to JRaft's private fields and methods, by reflection. They are all looked up before a node
+ * starts, so that an incompatible version of JRaft causes a failure at startup instead of during an election.
+ * docs/internals/adr/0001-jraft.md explains why each of them is needed.
  *
- * <p>Any thread may call. Except for its lock, a node's parts exist only once {@link NodeImpl#init} has created them.
+ * <p>Any thread may call this class. Apart from the node's lock, the internal objects of a JRaft node exist only after
+ * {@link NodeImpl#init} has created them.
  */
 public final class JRaftInternals {
     /** Lazy, because a static initialiser that fails would give its reason only to the first node of a JVM. */

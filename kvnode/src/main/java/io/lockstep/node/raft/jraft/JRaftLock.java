@@ -7,9 +7,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Lets event loops use JRaft's lock without waiting for the disk. JRaft holds the lock while it syncs a term or a vote,
- * which takes as long as the disk does. So a caller tries to lock with a short timeout, repeatedly, and gives up once
- * such a write has begun. The lock is reentrant: while the caller holds it, its calls to JRaft do not wait.
+ * Lets event loops acquire JRaft's lock without the risk of waiting for the disk.
+ *
+ * <p>JRaft holds its lock while it syncs a term or a vote, which can take long on a slow disk. This class therefore
+ * tries to acquire the lock repeatedly, each time with a short timeout, and gives up as soon as such a write has begun.
+ * The lock is reentrant, so while the caller holds it, the caller's own calls to JRaft do not wait.
  */
 final class JRaftLock {
     private static final long TURN_MILLIS = 5;

@@ -12,7 +12,7 @@ import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.RaftNodeOptions;
 import java.util.concurrent.TimeUnit;
 
-/** The options of JRaft's node. */
+/** Builds the options for JRaft's node from this member's settings. */
 public final class JRaftOptions {
 
     /** How many such requests may be in flight to one follower. */

@@ -6,8 +6,9 @@ import io.lockstep.node.raft.RaftStartException;
 import java.util.Map;
 
 /**
- * The system properties that JRaft and protobuf read once, when their classes load. They are set here unless they are
- * set already. Another value of a required one is an error, because the safety of this package depends on it.
+ * Sets the system properties that JRaft and protobuf read once, when their classes are loaded. A property that is
+ * already set is not overwritten. If a required property is already set to a different value, the start fails, because
+ * the safety of this package depends on the required value.
  */
 public final class JRaftSystemProperties {
     private static final Map<String, String> REQUIRED = Map.of(

@@ -6,10 +6,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tracks the peer addresses and group executors in use in this JVM. This mutable state has to be static, because JRaft
- * keeps executors and nodes in static fields, by group id and address.
+ * Tracks the peer addresses and the group executors that are in use in this JVM. This mutable state has to be static,
+ * because JRaft itself keeps its executors and nodes in static fields, keyed by group id and by address.
  *
- * <p>JRaft never releases a registered executor and refuses a second one, so it stays registered for the life of the JVM.
+ * <p>JRaft never releases a registered executor, and refuses to register a second executor for the same group. An
+ * executor therefore stays registered for the life of the JVM.
  */
 public final class JvmRaftGroupRegistry {
     public static final JvmRaftGroupRegistry INSTANCE = new JvmRaftGroupRegistry();

@@ -3,7 +3,10 @@ package io.lockstep.node.raft.jraft;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 
-/** What JRaft's node asks of the failover, on the threads that handle pre-votes. */
+/**
+ * The hooks through which JRaft's node consults the failover logic ({@code Failover}) about pre-votes. They are called
+ * on the threads that handle pre-votes.
+ */
 public interface PreVoteFilter extends AutoCloseable {
     /** If the leader is lost, makes JRaft ask for pre-votes and grant them, and returns true. The leader's next message undoes that. */
     boolean expireLostLeader();

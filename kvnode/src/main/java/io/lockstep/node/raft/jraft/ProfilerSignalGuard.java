@@ -7,17 +7,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps JRaft from taking over SIGUSR2, by restoring the handler that the signal had before JRaft was loaded.
+ * Prevents JRaft from taking over SIGUSR2, by restoring the handler that the signal had before JRaft was loaded.
  *
- * <p><b>Problem.</b> JRaft's NodeImpl takes SIGUSR2 when its class is initialised, to write metrics into files. But
- * HotSpot suspends threads by that signal, for instance to take the samples of JFR. Once JRaft has it, a profile
- * contains no samples, and each attempt to take one starts a thread that writes files.
+ * <p><b>Problem.</b> When JRaft's class NodeImpl is initialised, it installs a SIGUSR2 handler that writes metrics into
+ * files. But HotSpot uses the same signal to suspend threads, for instance to take samples for Java Flight Recorder.
+ * With JRaft's handler installed, a profile contains no samples, and each attempt to take a sample starts a thread that
+ * writes files.
  *
- * <p><b>Rule.</b> NodeImpl is initialised here, after the present handler was saved and before it is restored. Java
- * returns a handler only when it is replaced, so a handler that does nothing takes its place meanwhile. If HotSpot
- * wants a sample in that moment, the sample is lost, which HotSpot expects. A native handler comes back with its flags:
- * both the JVM and Signal.handle install handlers with SA_SIGINFO, which HotSpot's needs (seen with strace on JDK 17
- * and 25).
+ * <p><b>Rule.</b> This class saves the current handler, initialises NodeImpl, and then restores the saved handler. Java
+ * returns the current handler only when it is replaced, so this class temporarily installs a handler that does nothing.
+ * If HotSpot tries to take a sample at that moment, the sample is lost, which HotSpot tolerates.
+ *
+ * <p>HotSpot's native handler needs the flag SA_SIGINFO, and it still has that flag after it is restored. The reason is
+ * that both the JVM and Signal.handle install handlers with SA_SIGINFO (observed with strace on JDK 17 and 25).
  */
 final class ProfilerSignalGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ProfilerSignalGuard.class);

@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** JRaft's closure of one proposal. It notifies the listener once, even if JRaft runs it twice. */
+/**
+ * The completion callback (in JRaft's terms, the closure) of one proposal. It notifies the proposal's listener only
+ * once, even if JRaft runs the callback twice.
+ */
 public final class ProposalClosure implements Closure {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalClosure.class);
 

@@ -5,12 +5,15 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 
 /**
- * Translates the status of a proposal from JRaft: did it definitely not enter the log, or is the outcome unknown?
+ * Classifies the status that JRaft reports for a failed proposal. Either the entry definitely did not enter the log, or
+ * the outcome is unknown.
  *
- * <p>The error code alone is not always enough. JRaft uses EPERM both for "Is not leader.", which it says before the
- * entry is in the log, and for "Leader stepped down", when the next leader may still commit the entry. So only the
- * statuses listed here are definite failures. They come from the places in JRaft's NodeImpl that refuse an entry before
- * they append it. Everything else is unknown.
+ * <p>The error code alone is not always enough. For example, JRaft uses EPERM with two messages. It reports "Is not
+ * leader." before the entry is in the log. It reports "Leader stepped down" when the entry may be in the log, so that
+ * the next leader may still commit it.
+ *
+ * <p>Only the statuses that this class lists are treated as definite failures. They come from the places where JRaft's
+ * NodeImpl refuses an entry before appending it. For every other status, the outcome is unknown.
  */
 public final class ProposalStatusClassifier {
     private ProposalStatusClassifier() {}

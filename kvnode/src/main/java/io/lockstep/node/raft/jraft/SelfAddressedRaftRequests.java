@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Injects requests into this member's own JRaft node as if a peer had sent them. That triggers actions for which JRaft
- * has no method.
+ * Injects Raft requests into this member's own JRaft node, as if a peer had sent them. This triggers actions for which
+ * JRaft has no public method: starting the first election at once, and advancing the commit index.
  */
 public final class SelfAddressedRaftRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SelfAddressedRaftRequests.class);

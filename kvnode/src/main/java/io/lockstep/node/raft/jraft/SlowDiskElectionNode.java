@@ -17,15 +17,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's node, with elections that also succeed on slow disks.
+ * A subclass of JRaft's node whose elections also succeed on slow disks. It differs from JRaft in two ways:
  *
  * <ul>
- *   <li>A voter stores the new term and its vote in one write, where JRaft makes two.
- *   <li>The election timers stand still during that write, and then run for the time of {@link Timeouts#electionMillis}. They
- *       return to the election timeout as soon as there is a leader.
+ *   <li>A voter stores the new term and its vote in a single write, whereas JRaft uses two writes.
+ *   <li>The election timers are paused during that write. Afterwards they run with the timeout that
+ *       {@link Timeouts#electionMillis} computes. They return to the normal election timeout as soon as there is a
+ *       leader.
  * </ul>
  *
- * <p>Timers only decide when an election starts, so they do not affect Raft's safety. Nor do pre-votes, which pass through a {@link PreVoteFilter}.
+ * <p>The timers only decide when an election starts, so they do not affect Raft's safety. The same is true of
+ * pre-votes, which this class passes through a {@link PreVoteFilter}.
  */
 public final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
     /** JRaft's timers can't pause, so they are set to a time that outlasts a slow write. */

@@ -19,11 +19,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and changes JRaft's configuration of voters and learners, and caches the voters.
+ * Reads and changes JRaft's configuration of voters and learners, and caches the set of voters.
  *
- * <p>Every round of linearizable reads must know the voters. JRaft reveals them only under its lock, which it may hold
- * while it writes a vote to disk. The cache is valid within one term and while no change is in progress, because all
- * changes of a term go through this object: JRaft makes none by itself.
+ * <p>The cache exists because every round of linearizable reads needs to know the voters. JRaft returns them only under
+ * its lock, and it may hold that lock while it writes a vote to disk.
+ *
+ * <p>The cache is valid within one term, as long as no configuration change is in progress. This holds because JRaft
+ * never changes the configuration by itself, so all changes during a term go through this object.
  */
 public final class VoterConfiguration {
     private final NodeImpl jraft;
