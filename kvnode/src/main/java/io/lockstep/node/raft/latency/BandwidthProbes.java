@@ -12,16 +12,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Decides when a round probes the links' bandwidth, and keeps the results.
+ * Decides when to measure the bandwidth of the links to other voters, and stores the results. {@link LatencyMonitor}
+ * sends each voter one request per second, which is called a round. A <i>probe</i> is a round whose requests are
+ * padded, so that their duration depends on the bandwidth.
  *
- * <p>A thin link has a short round trip, and the links between followers carry no entries to compare it with. So while
- * the log is busy, every tenth round is padded. That adds at most a tenth of the log's bytes to a link.
+ * <p>Probes are needed because a link with low bandwidth can still have a short round trip. Nor can links be compared
+ * by their replication traffic, because the links between followers carry no entries. While the log is busy, every
+ * tenth round is therefore a probe. This adds at most a tenth of the log's traffic to a link.
  *
- * <p>A leader's probe also waits behind its own entries, as any leader's would. So a probe counts with no more than the
- * time in which the log has received as many bytes.
+ * <p>The leader's probes also queue behind the entries that it replicates, and any other leader's probes would do the
+ * same. The result of a probe is therefore capped at the time in which the log grew by the size of a full probe. For
+ * example, if the log grows by 640 KiB per second, a probe of 64 KiB is recorded as taking at most 100 ms.
  *
- * <p>A very thin link keeps the log from ever being that busy, and a whole probe would delay its heartbeats for seconds. So a
- * light load gets small probes, whose times are scaled up. So does a link that a large entry is still crossing.
+ * <p>On a link with very low bandwidth, the log never becomes busy enough for a full probe, and a full probe would
+ * delay the heartbeats for seconds. Under a light load, this class therefore sends small probes and scales their times
+ * up. It also sends small probes while a large entry is still being transferred.
  */
 final class BandwidthProbes {
     static final int BYTES = 64 << 10;

@@ -7,11 +7,17 @@ import java.util.OptionalLong;
 import java.util.function.ToLongBiFunction;
 
 /**
- * Estimates how long a commit takes under a leader. A link counts with its round trip, its retransmissions and its
- * bandwidth. Where there are several figures, the present leader counts with the best, and its successor with the worst.
+ * Estimates how long a commit takes under the current leader, and how long it would take under another voter.
  *
- * @param members the reports by member id
- * @param own the present leader's best figures
+ * <p>The cost of a link consists of its round trip, its retransmissions and its bandwidth. If there are several
+ * measurements, the estimate uses the best one for the current leader, and the worst one for a possible successor.
+ *
+ * <p>For example, take three voters whose syncs all take 2 ms, on links without losses or bandwidth limits. If the
+ * leader's round trips to its followers are 10 ms and 150 ms, a commit needs only the nearer follower, and takes 10 + 2
+ * = 12 ms.
+ *
+ * @param members the members' latency reports, by member id
+ * @param own the current leader's best measurements
  */
 record CommitEstimate(Map<Long, LatencyReport> members, LatencyReport own, int voters) {
     /** TCP repeats a lost packet after about 250 ms, and a follower's write takes two round trips to the leader. */

@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs which members are slow, and why leadership moves. Used by the watchdog. */
+/**
+ * Logs which members are slow, and why leadership is transferred. The Raft group's watchdog thread calls this class.
+ */
 final class LatencyLog {
     private static final Logger LOG = LoggerFactory.getLogger(LatencyLog.class);
 

@@ -23,8 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the voters for their latencies once a second, answers that question, and passes the rounds to the rules. The
- * watchdog calls {@link #tick}.
+ * Asks the other voters for their latency measurements once a second, and responds to the same request from them. One
+ * such exchange with all voters is called a round. The monitor passes each round to {@link LatencySamples}, and then
+ * consults {@link SlowLeaderRule}. The Raft group's watchdog thread calls {@link #tick}.
  */
 public final class LatencyMonitor {
     private static final String KIND = "latency";

@@ -4,12 +4,13 @@ import io.lockstep.proto.peer.LatencyReport;
 import java.util.Map;
 
 /**
- * The outcome of asking each voter once for its latencies.
+ * The result of one round, in which this member asks each voter once for its latency measurements.
  *
- * @param reports by member id, including this member's own. A member of an older release has an empty report
- * @param roundTripMicros by member id, for those that answered
- * @param logBytes how much this member has written to its log during the round
- * @param transferNanos for how long a large request of this member has been arriving at a peer
+ * @param reports the reports by member id, including this member's own. The report of a member that runs an older
+ *     release is empty
+ * @param roundTripMicros the round-trip times by member id, for the members that responded
+ * @param logBytes how many bytes this member has written to its log during the round
+ * @param transferNanos how long the transfer of a large request from this member to a peer has been in progress
  */
 record LatencyRound(
         long nowNanos,

@@ -13,8 +13,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Condenses the last rounds into one figure for each disk and link. A round samples one log entry on all members, so
- * that large writes or a burst make no member look slower than the others.
+ * Condenses the latest rounds of latency measurements into one value for each disk and each link.
+ *
+ * <p>In each round, all members report how long they took to sync the same log entry. Large writes or a burst of writes
+ * therefore affect all members alike, and make no member look slower than the others.
  *
  * <p>This class has no clock or I/O.
  */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The newest round trips to one member. */
+/** The most recent round-trip times to one member. */
 final class LinkSamples {
     static final int MAX_SAMPLES = 60;
 

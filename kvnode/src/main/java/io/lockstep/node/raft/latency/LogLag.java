@@ -4,7 +4,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
-/** Measures for how long this member has lacked an entry that most others have. */
+/**
+ * Measures how far this member's log lags behind, as the time for which it has been missing an entry that most other
+ * members already have.
+ */
 final class LogLag {
     /** Beyond this many rounds, the lag is measured more coarsely. */
     private static final int MAX_POSITIONS = 600;

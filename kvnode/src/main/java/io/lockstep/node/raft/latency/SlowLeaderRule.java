@@ -12,18 +12,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a leader that works, but slowly, hands over leadership.
+ * Decides whether a leader that is working, but slow, should transfer leadership to another voter.
  *
- * <p><b>Problem.</b> Every write waits for the leader's disk, and for its round trip to a majority. So a slow or far
- * leader slows down all clients, whereas as a follower it would delay only its own.
+ * <p><b>Problem.</b> Every write waits for the leader's disk, and for the leader's round trip to a majority. A leader
+ * that is slow or far away therefore slows down all clients. As a follower, the same member would delay only its own
+ * clients.
  *
- * <p><b>Rule.</b> The leader estimates how long a commit would take under each voter. It hands over if it is {@link
- * SlowPart#isMuchSlower much slower} than one of them, several rounds in a row. For example, with syncs of 2 ms, a
- * leader that is 150 ms from two members in one rack needs 152 ms, and each of those would need 2 ms.
+ * <p><b>Rule.</b> After each round of latency measurements, the leader estimates how long a commit would take if each
+ * of the voters were the leader. It transfers leadership if it is {@link SlowPart#isMuchSlower much slower} than one of
+ * those voters for several rounds in a row. For example, suppose that syncs take 2 ms, and that the leader has a round
+ * trip of 150 ms to two members that share a rack. A commit then takes 152 ms, but would take 2 ms if either of those
+ * two members were the leader.
  *
- * <p><b>Why leadership does not circle.</b> The leader counts with its better recent figures, and the others with their
- * typical ones. A member that has handed over says so for some minutes, and meanwhile no leader moves. A term that an
- * operator has chosen is left alone.
+ * <p><b>Why leadership does not move back and forth.</b> The estimate uses the better recent measurements of the
+ * leader, but the typical measurements of the other voters. In addition, a member that has transferred leadership
+ * reports that fact for some minutes, and during that time this rule moves no other leader. The rule also leaves a
+ * leader in place for the whole term if an operator has chosen that leader.
  *
  * <p>This class has no clock or I/O.
  */

@@ -14,11 +14,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A member's disk or link that is much slower than the others', or its lack of CPU time.
+ * One reason why a member is slow: its disk or one of its links is much slower than those of the other members, or it
+ * is short of CPU time.
  *
  * @param member the member's name
- * @param figure in microseconds; for {@link Kind#LOSS} and {@link Kind#CPU} in percent
- * @param othersFigure the worst figure of the members that are not slow
+ * @param figure the measured value. It is a percentage for {@link Kind#LOSS} and {@link Kind#CPU}, and in microseconds
+ *     otherwise
+ * @param othersFigure the worst value among the members that are not slow
  */
 public record SlowPart(long memberId, String member, Kind kind, long figure, long othersFigure) {
     private static final int RATIO = 3;

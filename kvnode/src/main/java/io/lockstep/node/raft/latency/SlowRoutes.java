@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** Finds single links that are slow. Distance can't explain a link that is much slower than a detour. */
+/**
+ * Finds individual links that are slow. If the direct link between two members is much slower than the detour through a
+ * third member, distance can't be the cause, so the link is reported as slow.
+ */
 record SlowRoutes(Map<Long, LatencyReport> members) {
     /** Both ends report a link, at different times. So a link counts with the lower figure, and a detour with the higher. */
     Optional<SlowPart> from(long id) {

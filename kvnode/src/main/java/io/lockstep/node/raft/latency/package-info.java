@@ -1,6 +1,7 @@
 /**
- * Compares the members' sync times and round trips. It names a slow disk or link, and decides whether another voter
- * would be a much faster leader. The stall watchdog's thread runs it, and acts on that decision.
+ * Compares the members' sync times and round-trip times. The package reports slow disks and links, and decides whether
+ * another voter would be a much faster leader. The Raft group's watchdog thread, which also detects stalls, runs this
+ * code and acts on the decision.
  */
 @NullMarked
 package io.lockstep.node.raft.latency;
