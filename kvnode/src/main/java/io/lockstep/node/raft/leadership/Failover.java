@@ -27,11 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the pre-vote as soon as the leader has crashed, or has been silent for an election timeout. It is the shell around
- * {@link FailoverRules} and {@link LeaderSilence}, and never touches a term, a real vote or the log.
+ * Starts a pre-vote as soon as the leader has crashed, or has been silent for an election timeout.
+ * {@link FailoverRules} and {@link LeaderSilence} make the decisions, and this class connects them to the clock, the
+ * network and JRaft. It never changes a term, a real vote or the log.
  *
- * <p>The failover's thread and those that handle pre-votes share the rules under this object's monitor. They never wait for JRaft's lock
- * while they hold it.
+ * <p>The rules are shared between the failover thread and the threads that handle pre-votes, and are guarded by this
+ * object's monitor. A thread never waits for JRaft's lock while it holds this monitor.
  */
 public final class Failover implements PreVoteFilter {
     private static final Logger LOG = LoggerFactory.getLogger(Failover.class);

@@ -6,21 +6,26 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who asks for pre-votes once the leader is lost, and who gets them.
+ * Decides which follower asks for pre-votes after the leader is lost, and which requests for a pre-vote are granted.
  *
- * <p><b>Problem.</b> All followers notice the loss at once. If two of them passed the pre-vote, they would split the real vote, and wait
- * for an election timeout.
+ * <p><b>Problem.</b> All followers notice the loss of the leader at the same time. If two of them won the pre-vote,
+ * they would split the real vote, and the cluster would have to wait for another election timeout.
  *
- * <p><b>Rule.</b> Members ask in the order of their addresses, one step apart. One that has granted a pre-vote <i>backs</i> that candidate for
- * a quarter of the timeout: it grants no other, does not ask, and ignores that candidate's grant. Of two members with equal logs, the first
- * in the order refuses the other.
+ * <p><b>Rule.</b> The members ask for pre-votes in the order of their addresses, each a fixed delay after the previous
+ * member. A member that has granted a pre-vote <i>backs</i> that candidate for a quarter of the election timeout.
+ * During this time, it grants no pre-vote to another candidate, does not ask for pre-votes itself, and ignores any
+ * pre-vote that the backed candidate has granted to it. If two members have equal logs, the member that comes first in
+ * the order refuses the other's request.
  *
- * <p><b>Why only one passes.</b> Among five voters, two candidates need two grants each. Without the leader there are only four, so
- * the two would have to count each other's. The price is that nobody may pass until the backing ends, if several ask at once.
- * That can't happen among three voters, so their step is short.
+ * <p><b>Why only one candidate wins the pre-vote.</b> With five voters, each of two candidates needs grants from two
+ * other voters. Only four voters remain without the leader, so the two candidates would have to count each other's
+ * grants, which the rule forbids. The drawback is that if several members ask at the same time, possibly none of them
+ * wins until the backing expires. This can't happen with three voters, so such clusters use a shorter delay between the
+ * members.
  *
- * <p><b>Why it is safe.</b> A pre-vote stores nothing, and these rules only refuse some that JRaft would grant. A majority must lose
- * the leader, each by its own evidence. After two timeouts the rules end, and JRaft's timers are left to decide.
+ * <p><b>Why it is safe.</b> A pre-vote stores nothing, and these rules only refuse some pre-votes that JRaft would
+ * grant. An election still requires that a majority considers the leader lost, each member based on its own
+ * observations. The rules stop applying after two election timeouts, and JRaft's own timers take over.
  *
  * <p>This class has no clock, threads or I/O. {@link Failover} calls it.
  */

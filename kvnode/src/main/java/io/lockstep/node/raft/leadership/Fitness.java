@@ -3,10 +3,12 @@ package io.lockstep.node.raft.leadership;
 import java.util.Comparator;
 
 /**
- * How good a successor a voter would be. A new leader answers nothing until it has applied its log.
+ * Describes how suitable a voter is as the next leader. An important criterion is whether the voter is up to date,
+ * because a new leader answers no requests until it has applied its whole log.
  *
- * @param keepsUp it answers heartbeats, and has all but the newest entries
- * @param canLead it reported in the last round of latencies that it is healthy, and has applied its log
+ * @param keepsUp whether the voter responds to heartbeats, and has all entries except perhaps the newest ones
+ * @param canLead whether the voter reported, in the last round of latency measurements, that it is healthy and has
+ *     applied its log
  */
 record Fitness(boolean keepsUp, boolean canLead, boolean hasCpu, long connectedSeconds, long matchedIndex) {
     /** A member that has run for this long has compiled its hottest code. */

@@ -1,8 +1,11 @@
 package io.lockstep.node.raft.leadership;
 
 /**
- * Counts a leader's silence from its last message, whereas JRaft's periodic timer notices it after up to 2.3 timeouts. A pause of
- * this member restarts the count, because the leader's messages may be waiting in a socket. This class has no clock.
+ * Measures how long the leader has been silent since its last message. JRaft's own timer only checks periodically, so
+ * it can take up to 2.3 election timeouts to notice a silent leader.
+ *
+ * <p>If this member itself was paused, the measurement restarts, because messages from the leader may be waiting unread
+ * in a socket. This class has no clock; the caller passes in the time.
  */
 final class LeaderSilence {
     private final long timeoutNanos;

@@ -29,8 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell around the {@link LeadershipPolicy}, and the only class that asks JRaft for a transfer. The watchdog's thread runs the policy
- * on each tick, and at once for a request. The failover's thread makes the calls that wait for JRaft's lock. Any thread may call.
+ * Runs the {@link LeadershipPolicy} and carries out its decisions. This is the only class that asks JRaft to transfer
+ * leadership.
+ *
+ * <p>The watchdog thread runs the policy on each periodic tick, and also immediately when a transfer is requested.
+ * Calls that may wait for JRaft's lock are made on the failover thread instead. Any thread may call this class.
  */
 public final class LeadershipDriver {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipDriver.class);

@@ -27,7 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Takes the observations for the {@link LeadershipPolicy}. Unless a method says otherwise, only the watchdog calls it. */
+/**
+ * Collects the {@link Observation}s on which the {@link LeadershipPolicy} bases its decisions. Only the watchdog thread
+ * calls this class, unless a method's comment says otherwise.
+ */
 final class LeadershipObserver {
     /** Only the sender sees a loss, so it notifies the other end. That way a leader also learns of forwarded writes that never reach it. */
     private static final String LOSS_KIND = "packet-loss";

@@ -23,18 +23,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this member gives up leadership, and to whom. Every transfer comes from here.
+ * Decides whether this member gives up leadership, and to which voter. Every leadership transfer is decided here.
  *
- * <p><b>Rule.</b> The first {@link Reason} that applies, is due and has a target starts a transfer. Only one is in flight at a time. If a
- * rule of this member wants it, the target is the {@link Fitness fittest} voter that has just reported being healthy. Without such a
- * voter, there is no transfer.
+ * <p><b>Rule.</b> The policy checks each {@link Reason} in order of precedence. It starts a transfer for the first
+ * reason that applies, whose retry delay has passed, and for which there is a target. Only one transfer is in flight at
+ * a time. If the reason is a problem that the policy has detected on this member, the target is the
+ * {@link Fitness most suitable} voter among those that have just reported being healthy. If there is no such voter, the
+ * policy starts no transfer.
  *
- * <p>A transfer can fail, and JRaft refuses it while a configuration waits to be applied, as after each election. So a stalled member
- * whose peers could elect a leader also <i>abstains</i>: it asks for no votes, and one election timeout later it <i>falls silent</i>,
- * which makes the others elect a leader.
+ * <p>A transfer can fail. JRaft also refuses a transfer while a configuration entry is waiting to be applied, which is
+ * the case after each election. A stalled member (see {@link StallRules}) therefore can't rely on a transfer alone. If
+ * its peers are able to elect a leader without it, it also <i>abstains</i>: it stops asking for votes. One election
+ * timeout later it <i>falls silent</i>: it stops sending entries and heartbeats, which makes the other members elect a
+ * new leader.
  *
- * <p>This class has no clock, threads or I/O. {@link LeadershipDriver} calls it, and {@code LeadershipSimulationTest} checks it under
- * pairs of faults.
+ * <p>This class has no clock, threads or I/O. {@link LeadershipDriver} calls it, and {@code LeadershipSimulationTest}
+ * tests it under combinations of two faults.
  */
 final class LeadershipPolicy {
     /** Why leadership moves, in order of precedence. */

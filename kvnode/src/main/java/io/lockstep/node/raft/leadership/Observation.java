@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * All that the {@link LeadershipPolicy} knows at one moment.
+ * The input of the {@link LeadershipPolicy}: everything that it knows about this member and its peers at one moment.
  *
  * @param peers the other voters and learners
- * @param lossyLinks the members whose links have lost large packets since the last observation
- * @param wishes the reasons that come from outside the policy, each with the member that should lead: see {@link Reason}
+ * @param lossyLinks the ids of the members whose links have lost large packets since the last observation
+ * @param wishes the transfers that were requested from outside the policy. Each {@link Reason} maps to the id of the
+ *     member that should become the leader
  */
 record Observation(Self self, List<Peer> peers, Set<Long> lossyLinks, Map<Reason, Long> wishes) {
     /** JRaft's state. A candidate counts as a follower. */

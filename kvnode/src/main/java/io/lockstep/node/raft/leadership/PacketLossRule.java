@@ -8,17 +8,22 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether links that lose large packets keep this leader from a majority.
+ * Decides whether this leader is unable to replicate to a majority because its links lose large packets.
  *
- * <p><b>Problem.</b> With a wrong MTU, heartbeats pass, but one large entry blocks all later ones. Nobody would elect another leader.
+ * <p><b>Problem.</b> If a link has a wrong MTU, heartbeats still arrive, but a single large entry blocks all later
+ * entries. Because the followers receive heartbeats, they would never elect another leader.
  *
- * <p><b>Rule.</b> A link has lost large packets if a new connection completed its handshake, and then fell silent for good at its first
- * large request. A slow disk still answers pings, a thin link acknowledges data, and a frozen peer completes no handshake. A
- * connection that a firewall has forgotten is not new, so an older one counts only the second time.
+ * <p><b>Rule.</b> A link is considered to lose large packets if a new connection completes its handshake, and then
+ * becomes permanently silent at its first large request. Other faults look different: a peer with a slow disk still
+ * responds to pings, a peer behind a low-bandwidth link still acknowledges data, and a frozen peer completes no
+ * handshake. An older connection may simply have been dropped by a firewall, so its silence counts as evidence only if
+ * it happens a second time.
  *
- * <p>A loss counts for long enough to elect another leader, and the verdict ends with the term. So if the others can't elect one, this
- * member takes part again. If they have begun a new term, it asks for no votes for as long again as a loss counts. Otherwise two such members
- * could pass leadership back and forth, because their logs are the longest.
+ * <p>A detected loss is remembered for long enough that the other members can elect a new leader, and it is held
+ * against this member only in the term in which it led. If the others can't elect a leader, this member therefore takes
+ * part again when the loss expires. If they have begun a new term, this member asks for no votes for the same length of
+ * time once more. Otherwise two members with such links could pass leadership back and forth, because they have the
+ * longest logs.
  *
  * <p>This class has no clock or I/O.
  */

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Asks other members whether they are healthy, which means that their work progresses. Also answers that question. */
+/**
+ * Asks other members whether they are healthy, and responds to the same request from them. A member is healthy if its
+ * work, such as writing the log and applying entries, makes progress.
+ */
 final class PeerHealth {
     static final String KIND = "pace";
 

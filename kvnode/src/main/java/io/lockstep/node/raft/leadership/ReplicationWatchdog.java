@@ -6,19 +6,21 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Notices that replication to a peer has died silently.
+ * Detects that replication to a peer has stopped without an error.
  *
- * <p><b>Problem.</b> JRaft can lose a replicator without an error (#1271, #1274). Heartbeats continue, so nobody elects
- * another leader. One follower then falls behind forever, or, if a majority is affected, every write hangs.
+ * <p><b>Problem.</b> JRaft has one replicator for each peer, which sends the log to that peer. JRaft can lose a
+ * replicator without reporting an error (JRaft #1271 and #1274). Heartbeats continue, so the followers never elect
+ * another leader. The affected follower then falls behind forever. If a majority is affected, every write hangs.
  *
- * <p><b>Rule.</b> A peer is stuck if it is reachable and lacks entries, and if for a long time nothing was in flight to
- * it. Then leadership goes to a healthy voter, which starts new replicators. If there is none, or if this member keeps
- * leading and a peer stays stuck, the node stops.
+ * <p><b>Rule.</b> A peer is <i>stuck</i> if it is reachable and lacks entries, but nothing has been in flight to it for
+ * a long time. The leader then transfers leadership to a healthy voter, which starts new replicators. This node stops
+ * if there is no such voter, or if it remains the leader and a peer remains stuck.
  *
- * <p><b>Why it does no harm.</b> A peer that is merely slow always has entries or a snapshot in flight, and so is never
- * stuck. After a pause of the process the timeouts restart.
+ * <p><b>Why it does no harm.</b> A peer that is merely slow always has entries or a snapshot in flight, so it is never
+ * considered stuck. If this process was paused, the timeouts restart.
  *
- * <p>This class has no clock or I/O: one thread passes in the time and the peers' progress, and gets a verdict.
+ * <p>This class has no clock or I/O. A single thread passes in the time and the peers' progress, and gets a verdict
+ * back.
  */
 final class ReplicationWatchdog {
     /**

@@ -5,23 +5,27 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Decides whether this member is stalled, and whether it then gives up leadership.
+ * Decides whether this member is stalled, and whether it should give up leadership as a result.
  *
- * <p><b>Problem.</b> Heartbeats need neither the disk nor the apply thread. A leader on which one of them hangs keeps
- * leading, and the whole cluster waits for it: no write is answered, and no lease expires.
+ * <p><b>Problem.</b> Heartbeats need neither the disk nor the apply thread. If the leader's disk or apply thread hangs,
+ * the leader therefore stays in office, and the whole cluster waits for it: no write gets a response, and no lease
+ * expires.
  *
- * <p><b>Rule.</b> A member is <i>stalled</i> if some work is overdue while the other voters could do better, or if some
- * work hangs ({@code ProgressMonitor}). A stalled leader transfers leadership to a healthy voter. If the healthy voters are a
- * majority, a stalled member also <i>abstains</i>: it sends no heartbeats, asks for no votes, and answers its clients
- * that it has no leader. That needs neither its disk nor its apply thread. It takes part again once its work
- * progresses.
+ * <p><b>Rule.</b> {@code ProgressMonitor} rates each kind of work, such as writing the log or applying entries. A
+ * member is <i>stalled</i> if some work is rated as hung, or if some work is rated as overdue while the other voters
+ * are healthy enough to take over. A stalled leader transfers leadership to a healthy voter.
  *
- * <p>A member that is only slow is not stalled, and keeps serving its clients. It transfers leadership if its work is
- * lagging while a majority is healthy, or if {@code LatencyMonitor} finds a much faster voter.
+ * <p>If the healthy voters form a majority, a stalled member also <i>abstains</i>: it sends no heartbeats, asks for no
+ * votes, and tells its clients that it has no leader. Abstaining needs neither the disk nor the apply thread. The
+ * member takes part again once its work makes progress.
  *
- * <p><b>Why it does no harm.</b> To Raft, all this is a transfer of leadership and lost messages. A member yields only
- * to members that have just reported being healthy. So nothing changes if it is alone, if the others need it for a
- * majority, or if all disks are slow.
+ * <p>A member that is merely slow is not stalled, and keeps serving its clients. It still transfers leadership in two
+ * cases: if its work is rated as lagging while a majority is healthy, or if {@code LatencyMonitor} finds a much faster
+ * voter.
+ *
+ * <p><b>Why it does no harm.</b> From Raft's point of view, these actions are only a leadership transfer and some lost
+ * messages. A member gives up leadership only in favour of members that have just reported being healthy. Nothing
+ * changes, therefore, if the member is the only one, if the others need it for a majority, or if all disks are slow.
  *
  * <p>This class has no clock or I/O.
  */
