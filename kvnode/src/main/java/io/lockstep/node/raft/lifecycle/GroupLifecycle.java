@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks whether this member still takes part in the Raft group. It does so until the first fatal error, or until the
- * group is closed. After that the member neither votes nor answers, and no JRaft node starts. Later errors are only
- * consequences, and are not reported.
+ * Tracks whether this member still takes part in the Raft group. The member takes part until the first fatal error, or
+ * until the group is closed. After that, it neither votes nor answers requests, and no JRaft node is started. Any later
+ * errors are only consequences of the stop, so they are not reported.
  */
 public final class GroupLifecycle implements FatalErrorListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLifecycle.class);

@@ -10,10 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The group's two timer threads. Tasks that arrive after {@link #close} are dropped.
+ * The Raft group's two timer threads. Tasks that are submitted after {@link #close} are dropped.
  *
- * @param watchdog never waits for JRaft's lock, which is held while a vote is written, nor for a disk
- * @param failover may wait for that lock
+ * @param watchdog the watchdog thread, which detects stalls. Its tasks must never wait for a disk. They must not wait
+ *     for JRaft's lock either, because JRaft holds that lock while it writes a vote to disk
+ * @param failover the failover thread, whose tasks may wait for JRaft's lock
  */
 public record GroupTimers(ScheduledExecutorService watchdog, ScheduledExecutorService failover)
         implements AutoCloseable {

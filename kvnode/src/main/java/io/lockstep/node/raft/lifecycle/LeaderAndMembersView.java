@@ -13,10 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader and the member list, as last seen by the apply thread. That thread writes and all others read. The writing
- * methods are synchronized because the thread that starts the node writes the member list once, when the apply thread
- * may already run. A stalled member can't keep the view current, so it shows no leader while it abstains (see
- * {@code StallRules}).
+ * The leader and the member list, as last seen by the apply thread.
+ *
+ * <p>The apply thread updates the view, and all other threads read it. The updating methods are synchronized because of
+ * one exception: the thread that starts the node sets the member list once, and the apply thread may already be running
+ * by then.
+ *
+ * <p>A stalled member can't keep this view up to date. While such a member abstains from leading and from elections
+ * (see {@code StallRules}), the view therefore reports that there is no leader.
  */
 public final class LeaderAndMembersView {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderAndMembersView.class);
