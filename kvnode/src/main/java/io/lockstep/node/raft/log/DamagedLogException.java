@@ -2,7 +2,10 @@ package io.lockstep.node.raft.log;
 
 import java.io.IOException;
 
-/** A log file does not hold what was written to it. Unlike a full disk or a missing permission, that is permanent. */
+/**
+ * Signals that a log file does not contain what was written to it. Unlike a full disk or a missing permission, this
+ * failure is permanent.
+ */
 final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1L;
 

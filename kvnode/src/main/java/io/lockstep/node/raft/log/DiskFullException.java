@@ -4,7 +4,10 @@ import io.lockstep.proto.file.FreeSpace;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A write to the log found no space. The log is unchanged, and the caller may repeat the change. */
+/**
+ * Signals that a write to the log failed because the disk is full. The log is unchanged, so the caller may retry the
+ * write.
+ */
 final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -6,14 +6,16 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Tracks the last entry that is durable in this member's log, and lets the apply thread wait for an entry.
+ * Tracks the last entry that is durable in this member's log, and lets the apply thread wait until a given entry is
+ * durable.
  *
- * <p><b>Problem.</b> Other members may commit an entry before it is on this member's disk. If it were applied at once,
- * the state could get ahead of the log, and after a crash that looks like a log that has lost its tail.
+ * <p><b>Problem.</b> The other members may commit an entry before it is on this member's disk. If this member applied
+ * the entry at once, its state could get ahead of its log. After a crash, that would look as if the log had lost its
+ * last entries.
  *
- * <p><b>Rule.</b> An entry is applied once this log holds it durably, and in the right term. The term matters because
- * JRaft replaces an entry in memory before it does so on disk: the disk may still hold another entry with the same
- * index.
+ * <p><b>Rule.</b> An entry is applied only once this member's log durably contains an entry with the same index and the
+ * same term. The term must be compared because JRaft replaces a conflicting entry in memory before it replaces the
+ * entry on disk. The disk may therefore still contain a different entry with the same index.
  */
 final class DurableIndexTracker {
     /** An entry at which a term starts. */

@@ -13,7 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Gives JRaft the guarded storages. One per node. */
+/**
+ * Makes JRaft use Lockstep's storage classes for the log, the vote and the snapshots, which add safety checks to
+ * JRaft's own. There is one factory per node.
+ */
 public final class GuardedStorageFactory extends DefaultJRaftServiceFactory {
     /**
      * The group that the storages belong to.

@@ -15,15 +15,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the term and the vote. It makes sure that the term never decreases, and that this member votes for one
- * candidate only in each term.
+ * Stores the current term and this member's vote. It ensures that the term never decreases, and that this member votes
+ * for at most one candidate in each term.
  *
- * <p>When a request for a vote brings a new term, JRaft first stores the term and then the vote, with two syncs each.
- * So the first write already includes the vote, if Raft allows it, and the second has nothing left to do. Nobody hears
- * of that vote until JRaft grants it, so JRaft may still choose another candidate. After a crash it counts as cast.
+ * <p>When a vote request carries a new term, JRaft first stores the term and then stores the vote, and each of these
+ * writes needs two syncs. To save the second write, this class already includes the vote in the first write, if Raft's
+ * rules allow voting for that candidate. No other member learns of this vote until JRaft grants it, so JRaft is still
+ * free to choose another candidate. After a crash, however, the stored vote counts as cast.
  *
- * <p>On a full disk a write waits for space, as if the disk hung. JRaft's own storage would stop the node, so it only
- * reads the file.
+ * <p>If the disk is full, a write waits for free space, as if the disk were hanging. JRaft's own vote storage would
+ * stop the node instead, so this class uses it only to read the file.
  */
 final class GuardedVoteStorage implements RaftMetaStorage {
     private final Path directory;

@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the last entry of each of the two latest appends to the log. Each message to a follower names the term of the
- * entry before its first one, and JRaft looks that entry up in the log.
+ * Caches the last entry of each of the two latest appends to the log. JRaft needs these entries often: each
+ * AppendEntries request contains the term of the entry that precedes the new entries, and JRaft looks that entry up in
+ * the log.
  */
 final class LastEntryCache {
     /** At most two entries, newest first. Written by JRaft's log thread, read by its replication threads. */

@@ -15,12 +15,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the entries whose data release 0.3.0 kept in plain files next to the log's RocksDB. RocksDB has a <i>stub</i>
- * with the entry's id, its checksum and the location of its data.
+ * Reads the large entries of a log that release 0.3.0 wrote. That release stored their data in plain files next to the
+ * log's RocksDB. For each such entry, RocksDB contains only a <i>stub</i> with the entry's id, its checksum and the
+ * location of its data.
  *
- * <p>A file's name has its number and the index of its first entry. The log ended just before that index when the file
- * was created, so no earlier file has a valid entry from that index on. JRaft's log thread deletes files, and any
- * thread reads.
+ * <p>A file's name consists of its sequence number and the index of its first entry. When the file was created, the log
+ * ended just before that index. Earlier files therefore contain no valid entry at or after that index.
+ *
+ * <p>JRaft's log thread deletes the files, and any thread may read them.
  */
 final class LegacyLargeEntryFiles {
     private static final Pattern NAME = Pattern.compile("(\\d{1,18})-(\\d{1,18})\\.entries");

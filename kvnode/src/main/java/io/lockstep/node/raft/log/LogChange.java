@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A change to the files of the log. */
+/** An operation that modifies the files of the log, and that is retried while the disk is full. */
 interface LogChange {
     long FULL_DISK_PAUSE_MILLIS = 200;
 

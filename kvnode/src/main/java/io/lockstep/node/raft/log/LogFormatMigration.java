@@ -12,12 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Migrates a {@link RocksLog} to segments in the same directory. It copies piece by piece, so that the member keeps
- * serving. Its caller holds the lock of {@link MigratingLogStore}.
+ * Migrates a {@link RocksLog} to segment files in the same directory. The entries are copied in small steps, so that
+ * the member keeps serving requests during the migration. The caller must hold the lock of {@link MigratingLogStore}.
  *
- * <p><b>Why it is safe.</b> RocksDB has all entries until the copy is complete, and a start ignores the segments as
- * long as {@link RocksLog#isIn} is true. After a crash or a truncation of the log, the copy restarts. If it fails, for
- * example for lack of space, the member continues with RocksDB until its next start.
+ * <p><b>Why it is safe.</b> RocksDB keeps all entries until the copy is complete, and a starting node ignores the
+ * segments as long as {@link RocksLog#isIn} is true. After a crash or a truncation of the log, the copy restarts from
+ * the beginning. If the copy fails, for example for lack of disk space, the member keeps using RocksDB until its next
+ * start.
  */
 final class LogFormatMigration {
     private static final Logger LOG = LoggerFactory.getLogger(LogFormatMigration.class);

@@ -5,7 +5,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.Optional;
 
-/** Reads a running member's log. The calling thread must never be interrupted, which would close the log's files. */
+/**
+ * Reads the log of a running member. The calling thread must never be interrupted, because an interrupt would close the
+ * log's files.
+ */
 public final class LogReader {
     /** @param data empty for Raft's own entries, which hold no commands */
     public record Entry(long term, ByteString data) {}

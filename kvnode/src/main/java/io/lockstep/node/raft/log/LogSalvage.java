@@ -13,12 +13,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Salvages the entries of a damaged {@link SegmentLog} that a state lacks. After a crash, that may be an hour of
- * writes.
+ * Recovers from a damaged {@link SegmentLog} the entries that a member's state does not contain yet. After a crash,
+ * these entries may amount to an hour of writes.
  *
- * <p>Damage before the state's last entry is skipped. The position of a record after the damage does not reveal its
- * index, but JRaft's checksum covers the index. Reading ends at the first needed entry that is missing, so the result
- * has no gap.
+ * <p>Damage that lies before the state's last applied entry is skipped. A record's index normally follows from its
+ * position among the records, which is unknown after a damaged part. The index can still be verified, because JRaft's
+ * checksum of the entry covers it. Reading stops at the first needed entry that is missing, so the recovered entries
+ * have no gap.
  */
 public final class LogSalvage {
     private final Consumer<LogEntry> found;

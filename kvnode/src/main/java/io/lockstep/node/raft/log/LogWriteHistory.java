@@ -6,8 +6,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Remembers how long the newest writes to the log took. The methods are synchronized because JRaft's log thread writes,
- * and the watchdog and the peer port read a few times a second.
+ * Records how long the most recent writes to the log took. The methods are synchronized because JRaft's log thread adds
+ * measurements, while the watchdog thread and the peer port's event loops read them a few times a second.
  */
 public final class LogWriteHistory {
     /** Covers a few seconds of full load. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The configuration entries that the log holds at startup. Only the thread that starts JRaft uses this class. */
+/** The Raft configuration entries that are in the log at startup. Only the thread that starts JRaft uses this class. */
 final class LoggedConfigurations {
     private final List<ConfigurationEntry> entries;
 

@@ -15,12 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the log in whichever format its directory has, and migrates it from RocksDB to segments as soon as that is
- * allowed. A new log starts in RocksDB, because its cluster may have members of an older release. {@link StoredLog}
- * describes the methods.
+ * Stores the log in the format that it finds in the log directory, which is either RocksDB or segment files. It
+ * migrates a log from RocksDB to segments as soon as that is allowed. A new log starts in RocksDB, because the cluster
+ * may have members that run an older release. The methods are documented in {@link StoredLog}.
  *
- * <p>JRaft's log thread changes the log, and another thread continues the migration between its appends; hence the
- * lock.
+ * <p>The methods that modify the log take a lock, because two threads call them: JRaft's log thread changes the log,
+ * and a background thread continues the migration between appends.
  */
 final class MigratingLogStore {
     private static final Logger LOG = LoggerFactory.getLogger(MigratingLogStore.class);

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The log below feature level 4, which older releases can open: JRaft's own, in RocksDB. */
+/**
+ * The log in JRaft's own format, which stores the entries in RocksDB. This format is used while the cluster's feature
+ * level is below 4, because older releases can open it.
+ */
 final class RocksLog implements StoredLog {
     private static final Logger LOG = LoggerFactory.getLogger(RocksLog.class);
 

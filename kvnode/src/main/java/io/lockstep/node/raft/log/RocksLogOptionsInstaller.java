@@ -6,7 +6,10 @@ import io.lockstep.node.state.storage.RaftLogOptions;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
 
-/** Gives the RocksDB options of the log to JRaft, once per JVM, because JRaft has one set of them. */
+/**
+ * Registers the RocksDB options for the log with JRaft. This happens only once per JVM, because JRaft keeps a single
+ * global set of these options.
+ */
 final class RocksLogOptionsInstaller {
     private static boolean registered;
 

@@ -23,10 +23,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of a {@link SegmentLog}: a header, consecutive entries as {@link SegmentRecord}s, and perhaps zeros. The
- * file is scanned when its first entry is needed, so a start does not read the whole log.
+ * One file of a {@link SegmentLog}. The file consists of a header, then consecutive entries stored as
+ * {@link SegmentRecord}s, and possibly preallocated zeros at the end. The file is scanned only when one of its entries
+ * is first needed, so a starting node does not read the whole log.
  *
- * <p>Any thread may read. Reads use no {@code FileChannel}, because an interrupt would close it.
+ * <p>Any thread may read a segment. Reads do not use a {@code FileChannel}, because interrupting the reading thread
+ * would close the channel.
  */
 final class Segment {
     /** Format and salt (4 bytes each); number, first index and previous configuration (8 bytes each); CRC32C. */

@@ -21,20 +21,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log from feature level 4 on: numbered files, in which each entry is written once.
+ * The log format that is used from feature level 4 on. The log consists of numbered files, called segments, and each
+ * entry is written only once.
  *
- * <p><b>Rules.</b> An entry is never overwritten, and every change but an append is the creation or deletion of a file.
+ * <p><b>Rules.</b> An entry is never overwritten. Apart from appends, every change to the log is made by creating or
+ * deleting a file.
  *
  * <ul>
- *   <li>An entry is in the newest segment that starts at or before it. So a new segment can truncate the log's tail.
- *   <li>Only the segments with consecutive numbers up to the newest are valid. So skipping a number drops all entries,
- *       and it does not matter in which order the deletions of old segments reach the disk.
- *   <li>Only the last append can be interrupted. Its torn bytes are removed at the next start, unless a later append or
- *       {@link SyncWatermark} proves that it had been synced.
+ *   <li>The valid copy of an entry is in the newest segment that starts at or before the entry's index. The end of the
+ *       log can therefore be truncated by creating a new segment that starts at an earlier index.
+ *   <li>A segment is valid only if the segment numbers from it up to the newest segment have no gap. Skipping a number
+ *       therefore discards all existing entries at once. For the same reason, it does not matter in which order the
+ *       deletions of old segments reach the disk.
+ *   <li>Only the last append can have been interrupted by a crash. Its partly written bytes are removed at the next
+ *       start. But if a later append or the {@link SyncWatermark} proves that those bytes had been synced, the log is
+ *       reported as damaged instead.
  * </ul>
  *
- * <p><b>Example.</b> Segment 7 has the entries 100 to 180. A new leader replaces those from 170 on: segment 8 starts at
- * 170. A snapshot up to 500 replaces them all: segment 10 starts at 501, and 7 and 8 are deleted.
+ * <p><b>Example.</b> Segment 7 contains the entries 100 to 180. A new leader replaces the entries from 170 on, so the
+ * log creates segment 8, which starts at 170. Later, a snapshot up to index 500 replaces all entries. The log skips
+ * number 9, creates segment 10, which starts at 501, and deletes segments 7 and 8.
  */
 final class SegmentLog implements StoredLog {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLog.class);

@@ -12,12 +12,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry in a {@link Segment}: a head, then the body. Its index follows from its position among the records.
+ * One log entry as it is stored in a {@link Segment}: a fixed-size head, followed by the body. The head does not
+ * contain the entry's index, which follows from the record's position among the segment's records.
  *
- * @param place the offset of this record in its file. A search uses it to distinguish a head from other bytes
- * @param append the offset of the first record of the same append. Everything before that was synced first
+ * @param place the offset of this record in its file. When a file is searched for records, this field distinguishes a
+ *     real head from arbitrary bytes
+ * @param append the offset of the first record that was written by the same append. Everything before that offset had
+ *     been synced before the append began
  * @param checksum JRaft's checksum of the entry, which the other members verify
- * @param plain whether the body is just the entry's data. Otherwise it is JRaft's encoding of the whole entry
+ * @param plain whether the body is just the entry's data. If false, the body is JRaft's encoding of the whole entry
  */
 record SegmentRecord(int place, int append, long term, long checksum, boolean plain, ByteBuffer body) {
     /** CRC32C, place, append and length (4 bytes each), term and checksum (8 bytes each), plain (1 byte). */

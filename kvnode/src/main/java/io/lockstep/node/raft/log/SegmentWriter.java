@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Appends to the newest segment, with one sync for each append. JRaft's log thread only.
+ * Appends entries to the newest segment, and syncs the file once per append. Only JRaft's log thread calls this class.
  *
- * <p>If a file grows, its sync must also write the file system's metadata. So a small append near the file's end also
- * preallocates space with zeros, which the next appends overwrite.
+ * <p>A sync is more expensive if the file has grown, because it must then also write the file system's metadata. When a
+ * small append comes close to the end of the file, the writer therefore preallocates more space by writing zeros. The
+ * following appends overwrite the zeros, and do not grow the file.
  */
 final class SegmentWriter implements AutoCloseable {
     static final int BUFFER_BYTES = 256 << 10;

@@ -10,8 +10,11 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * Compares the log with everything on disk that shows how long it was. A member that has lost entries which it had
- * acknowledged must not vote: it could help to elect a leader without them, and acknowledged writes would be lost.
+ * Checks at startup that the log has lost no entries, by comparing it with all other data on disk that shows how long
+ * the log was.
+ *
+ * <p>A member must not vote if it has lost entries that it had acknowledged. Its vote could help to elect a leader that
+ * lacks those entries, and acknowledged writes would then be lost.
  */
 public final class StartupLogChecks {
     /** The advice in error messages about a member that must not start with its disk. */

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The entries on disk, in one of two formats. JRaft's log thread changes them, and any thread reads. */
+/**
+ * The log entries on disk, in one of two formats: RocksDB or segment files. JRaft's log thread modifies the log, and
+ * any thread may read it.
+ */
 sealed interface StoredLog permits RocksLog, SegmentLog {
     long first();
 

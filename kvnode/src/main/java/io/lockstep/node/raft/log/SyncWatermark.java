@@ -14,26 +14,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sync watermark: the last durable entry of the log. Its file, {@code log.mark}, also holds the last applied entry.
+ * The sync watermark, which records the last entry of the log that is known to be durable. Its file, {@code log.mark},
+ * also records the last applied entry.
  *
- * <p><b>Problem.</b> If the end of the log is cut off at a record boundary, or its last record is damaged, the rest
- * looks like an intact but shorter log. RocksDB can't detect that. If the lost part had replaced entries, those return,
- * and the log is not even shorter. Only their terms differ.
+ * <p><b>Problem.</b> If the end of the log is cut off at a record boundary, or if its last record is damaged, the
+ * remainder looks like an intact but shorter log. RocksDB can't detect such a loss. If the lost part had replaced older
+ * entries, those older entries reappear. The log is then not even shorter, and only the terms of its last entries are
+ * wrong.
  *
- * <p><b>Rule.</b> The watermark is raised after an append is synced. The watermark itself is not synced, so after a
- * power cut it may be too low, but never too high. A low watermark only weakens the check. Before the log is truncated
- * on purpose, the watermark is lowered and synced.
+ * <p><b>Rule.</b> The watermark is raised after each append has been synced. The write of the watermark itself is not
+ * synced, so after a power cut the watermark may be too low, but never too high. A watermark that is too low only makes
+ * the check weaker. Before the log is truncated on purpose, the watermark is lowered and synced.
  *
- * <p>One aligned word holds the index (48 bits) and its checksum (16 bits), so a half-written watermark is never read.
- * A second word holds the term and a checksum (32 bits each). That checksum covers the index too, because releases
- * before 0.5.0 write only the first word. If it does not match, the term is unknown.
+ * <p><b>Format.</b> The file consists of three aligned 64-bit words:
  *
- * <p>A third word has the last applied entry, for {@link #applied}: its index (48 bits), and a checksum of index and
- * term (16 bits). The apply thread writes that word, and the log thread the others.
+ * <ul>
+ *   <li>The first word contains the watermark's index (48 bits) and a checksum of that index (16 bits). Because both
+ *       are in one word, a half-written watermark is never read.
+ *   <li>The second word contains the term and a checksum (32 bits each). This checksum covers the index too, because
+ *       releases before 0.5.0 update only the first word. If the checksum does not match, the term is treated as
+ *       unknown.
+ *   <li>The third word records the last applied entry, which {@link #applied} returns. It contains that entry's index
+ *       (48 bits), and a checksum of its index and term (16 bits).
+ * </ul>
  *
- * <p>The file is not mapped. On a hung disk, a thread that writes to a mapping waits in a page fault, where it reaches
- * no safepoint. The next garbage collection would then stop all threads. Nor is there a {@code FileChannel}, which an
- * interrupt would close. Each thread has its own descriptor, so that no write waits for another thread's sync.
+ * <p>The log thread writes the first two words, and the apply thread writes the third.
+ *
+ * <p><b>File access.</b> The file is not memory-mapped. If the disk hangs, a thread that writes to a mapping blocks in
+ * a page fault, where it can't reach a JVM safepoint. The next garbage collection would wait for that thread, and so
+ * stop all other threads. This class does not use a {@code FileChannel} either, because an interrupt would close the
+ * channel. Each thread has its own file descriptor, so that a write never waits for another thread's sync.
  */
 final class SyncWatermark implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SyncWatermark.class);

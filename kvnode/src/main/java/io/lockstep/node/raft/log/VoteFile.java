@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/** JRaft's file of term and vote. */
+/** Reads and writes the file in which JRaft stores the current term and the vote. */
 final class VoteFile {
     private static final String NAME = "raft_meta";
 
