@@ -9,20 +9,30 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pseudo-snapshot at the applied index. It makes JRaft start from the state on disk instead of the newest snapshot.
+ * An object that looks to JRaft like a snapshot taken at the applied index, but has no files. It makes JRaft start from
+ * the state on disk instead of from the newest real snapshot.
  *
- * <p><b>Problem.</b> JRaft has no applied index. It assumes that the state is as old as the newest snapshot and reads
- * every later entry again, up to 500,000 of them, although most are applied already. That takes seconds at each start.
+ * <p><b>Problem.</b> JRaft does not store an applied index. At startup, it assumes that the state is as old as the
+ * newest snapshot, and reads all later entries again. There can be up to 500,000 such entries, most of which have
+ * already been applied. Reading them takes seconds at each start.
  *
- * <p><b>Rule.</b> At its start JRaft is given this object, which looks like a snapshot of the applied index. Index and
- * term come from the log, and the members from the last configuration entry before it.
+ * <p><b>Rule.</b> When JRaft starts and opens the newest snapshot, it is given this object instead. The index and the
+ * term come from the log entry at the applied index, and the members come from the last configuration entry before that
+ * index.
  *
- * <p><b>Why it is safe.</b> It has no files and is never sent to another member: for that JRaft opens the storage
- * again, and gets the real snapshot. All entries after the real snapshot are still there, because
- * {@code GuardedLogStorage} never truncates the log beyond it. Two things differ from a real snapshot. The first
- * snapshot after a start truncates the log up to this one, less the truncation lag, and not up to the real one before.
- * And a snapshot that is requested before anything was applied succeeds without files, because JRaft finds nothing new
- * to save.
+ * <p><b>Why it is safe.</b> The pseudo-snapshot is never sent to another member. To send a snapshot, JRaft opens the
+ * snapshot storage again, and then gets the real snapshot. All entries after the real snapshot are still available,
+ * because {@code GuardedLogStorage} never truncates the log beyond the real snapshot.
+ *
+ * <p>JRaft's behaviour differs in two ways from a start with a real snapshot:
+ *
+ * <ul>
+ *   <li>Saving a snapshot normally truncates the log up to the previous snapshot. The first snapshot after a start
+ *       truncates it up to the pseudo-snapshot instead, apart from the entries that are always kept (the truncation
+ *       lag).
+ *   <li>If a snapshot is requested before any new entry has been applied, the request succeeds without writing any
+ *       files, because JRaft finds nothing new to save.
+ * </ul>
  */
 public final class AppliedIndexPseudoSnapshot extends SnapshotReader {
     /** Finds the metadata that a snapshot of the applied index would have, given the newest snapshot on disk. */

@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CRC32C checksums of files. RocksDB's table files never change, so each is read once, even if later snapshots link to
- * it.
+ * Computes CRC32C checksums of files. RocksDB's table files never change, so their checksums are cached. Each table
+ * file is therefore read only once, even if later snapshots contain hard links to it.
  */
 final class FileChecksums {
     private static final int BUFFER_BYTES = 256 << 10;

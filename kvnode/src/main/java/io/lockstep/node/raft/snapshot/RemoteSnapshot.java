@@ -20,7 +20,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The snapshot that a leader offers. It is read with JRaft's GetFile request, which every release serves. */
+/**
+ * Reads the snapshot that the leader offers to this member. It uses JRaft's GetFile request, which members of every
+ * release support.
+ */
 final class RemoteSnapshot implements SnapshotDownload.Source {
     private static final Pattern URI = Pattern.compile(Snapshot.REMOTE_SNAPSHOT_URI_SCHEME + "(.+):(\\d+)/(-?\\d+)");
 

@@ -22,12 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves and installs this member's Raft snapshots. It saves one on request or once the log has grown enough, and
- * installs one when the leader sends it.
+ * Saves and installs this member's Raft snapshots. It saves a snapshot on request, or when the log has grown enough. It
+ * installs a snapshot when the leader sends one.
  *
- * <p>Saving a snapshot takes three steps. A background thread flushes the state, so that little is left for the next
- * step. The apply thread makes a checkpoint, which mostly links files. A background thread then computes checksums and
- * syncs the files.
+ * <p>Saving a snapshot takes three steps:
+ *
+ * <ul>
+ *   <li>First, a background thread flushes the state, so that the next step has little left to write.
+ *   <li>Then the apply thread creates a RocksDB checkpoint, which mostly consists of hard links to existing files.
+ *   <li>Finally, a background thread computes the checksums of the files and syncs them.
+ * </ul>
  */
 public final class SnapshotCoordinator {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCoordinator.class);

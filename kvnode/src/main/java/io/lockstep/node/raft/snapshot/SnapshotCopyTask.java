@@ -10,8 +10,10 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives a snapshot on a thread of the group, in the form that JRaft expects. JRaft reads the status and the reader
- * after {@link #join}. Without a reader the leader offers its snapshot again, and the status EIO stops the node.
+ * Implements JRaft's interface for receiving a snapshot, and runs the download on a thread of the Raft group.
+ *
+ * <p>After {@link #join} returns, JRaft reads this task's status and its snapshot reader. If there is no reader, the
+ * download has failed, and the leader offers its snapshot again. If the status is EIO, the node stops.
  */
 final class SnapshotCopyTask extends SnapshotCopier {
     private final VerifyingSnapshotStorage storage;

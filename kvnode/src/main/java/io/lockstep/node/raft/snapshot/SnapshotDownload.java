@@ -27,12 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to fetch the files of a snapshot into a directory. It keeps several chunks in flight, also across files,
- * so that a long round trip does not leave the link idle.
+ * One attempt to download the files of a snapshot into a directory. The download keeps several chunks in flight, even
+ * across file boundaries, so that a long round trip does not leave the link idle.
  *
- * <p>The manifest is stored first. The next attempt compares it with its own, and resumes each file whose name, size
- * and checksum are the same. That also works after a restart, and for the tables that a newer snapshot still has. No
- * file counts before its checksum is verified, so a crash may leave anything behind.
+ * <p>The download first stores the snapshot's manifest, which lists the files. If the attempt fails, the next attempt
+ * compares the stored manifest with the one that it fetches, and resumes each file whose name, size and checksum are
+ * unchanged. Resuming also works after a restart, and for RocksDB table files that are still part of a newer snapshot.
+ *
+ * <p>A file is considered complete only after its checksum has been verified. It therefore does not matter what a crash
+ * leaves in the directory.
  */
 public final class SnapshotDownload {
     static final int CHUNK_BYTES = RaftLimits.SNAPSHOT_CHUNK_BYTES;

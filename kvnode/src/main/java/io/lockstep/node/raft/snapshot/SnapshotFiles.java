@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Turns a checkpoint into a snapshot with a list of its files and their checksums, and verifies such a snapshot. */
+/**
+ * Turns a RocksDB checkpoint into a Raft snapshot by adding a manifest, which lists the files and their checksums. This
+ * class also verifies a snapshot against its manifest.
+ */
 public final class SnapshotFiles {
     /** The version of the snapshot format. Increase it when older members can't read the new snapshots. */
     private static final int FORMAT = 1;

@@ -4,19 +4,22 @@ import io.lockstep.node.raft.RaftLimits;
 import java.util.function.LongPredicate;
 
 /**
- * Requests a snapshot once enough log has been applied since the last one. The apply thread counts the entries and
- * their bytes.
+ * Requests a snapshot once enough of the log has been applied since the last snapshot. The apply thread reports each
+ * entry and its size to this class.
  *
- * <p><b>Problem.</b> A snapshot truncates the log up to the previous snapshot. A member that has just installed that
- * older one could not continue from there, and would need the next one. This repeats forever if installing takes longer
- * than writing the log between two snapshots.
+ * <p><b>Problem.</b> Saving a snapshot truncates the log up to the previous snapshot. A member that is still catching
+ * up by way of an earlier snapshot may then find that the entries it needs next are gone, so it needs another snapshot.
+ * This repeats forever if installing a snapshot takes longer than the leader needs to write the log between two
+ * snapshots.
  *
- * <p><b>Rule.</b> The next snapshot is delayed while a member is catching up to the newest one, but only until the log
- * has grown to {@link #MAX_DELAY_FACTOR} times its usual length.
+ * <p><b>Rule.</b> The leader delays the next snapshot while any member is still catching up to the newest snapshot. The
+ * delay ends at the latest when the log has grown to {@link #MAX_DELAY_FACTOR} times its usual length.
  *
- * <p><b>Staggering.</b> A member applies nothing during its checkpoint, and all members count the same log. So the
- * first interval after a start or an installed snapshot is shorter, by a share that differs for each member. Three
- * members take 100, 79 and 63 % of it. The shares are irrational, so that they never add up to whole intervals.
+ * <p><b>Staggering.</b> A member applies no entries while it creates a checkpoint. Since all members count the same
+ * entries, they would all pause at the same moment. To prevent that, each member shortens its first interval after a
+ * start, or after installing a snapshot, by a different factor. For example, three members use 100 %, 79 % and 63 % of
+ * the normal interval. The factors are irrational, so that the resulting offsets never add up to a whole number of
+ * intervals.
  */
 public final class SnapshotTrigger {
     static final int MAX_DELAY_FACTOR = 10;

@@ -8,12 +8,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the contents of the snapshots that are sent or received. Most snapshots are never sent, so they are not
- * verified when they are saved.
+ * Verifies the contents of the snapshots that this member sends or receives. Snapshots are not verified when they are
+ * saved, because most of them are never sent.
  *
- * <p>The receiver refuses a damaged snapshot, but would then get the same one again and again. So the leader verifies
- * it too, while it sends. If it is damaged, the leader verifies its state, which shares most files with it. A leader
- * with a damaged state transfers leadership (see the policy of leadership), and one with an intact state saves a new snapshot.
+ * <p>A receiver refuses a damaged snapshot, but the leader would then send the same snapshot again and again. The
+ * leader therefore also verifies a snapshot while sending it. If the snapshot is damaged, the leader next verifies its
+ * own state, which shares most of its files with the snapshot. If the state is damaged too, the leader transfers
+ * leadership (see {@code LeadershipPolicy}). If the state is intact, the leader saves a new snapshot.
  */
 final class SnapshotVerifier implements VerifyingSnapshotStorage.Contents {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotVerifier.class);

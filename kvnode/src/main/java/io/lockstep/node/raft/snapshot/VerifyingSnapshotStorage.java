@@ -21,13 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's snapshot directory, with a check of the files that are copied from a peer: each must have the checksum that
- * the peer announced. JRaft itself checks nothing. It would replace the good snapshot by the damaged one, and every
- * later start would fail. The contents are verified too, because the peer's disk may have damaged them before it
- * computed the checksums. A damaged copy is refused, and the leader offers its snapshot again.
+ * Extends JRaft's snapshot storage so that it verifies the snapshots that it receives from a peer. JRaft itself
+ * verifies nothing. It would replace the good local snapshot with a damaged copy, and every later start would fail.
  *
- * <p>An unfinished {@link SnapshotDownload} stays in the temporary directory, until the next one resumes it or this
- * member saves a snapshot of its own.
+ * <p>Each received file must have the checksum that the peer announced. The contents of the files are verified too,
+ * because the peer's disk may have damaged them before the peer computed the checksums. If the copy is damaged, this
+ * member refuses it, and the leader offers its snapshot again.
+ *
+ * <p>The files of an unfinished {@link SnapshotDownload} stay in the temporary directory until the next download
+ * resumes from them, or until this member saves a snapshot of its own.
  */
 public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
     /** Verifies the contents of snapshots that enter or leave this member. */

@@ -1,7 +1,8 @@
 /**
- * The files of a Raft snapshot: a checkpoint of the state, and a list of its files with their checksums. Background
- * threads write the list after the apply thread has made the checkpoint. A thread of the group downloads the leader's
- * snapshot, and verifies it before the state is replaced.
+ * Saves, transfers and verifies Raft snapshots. A snapshot consists of a checkpoint of the state, and a manifest that
+ * lists the checkpoint's files with their checksums. The apply thread creates the checkpoint, and a background thread
+ * then writes the manifest. A snapshot from the leader is downloaded by a thread of the Raft group, and is verified
+ * before it replaces the state.
  */
 @NullMarked
 package io.lockstep.node.raft.snapshot;
