@@ -3,17 +3,21 @@ package io.lockstep.node.raft.timing;
 import io.lockstep.node.raft.RaftConfig;
 
 /**
- * Decides whether writes crowd a leader's heartbeats out of a link. Each end of the link judges by what it receives.
+ * Decides whether a link is so full of writes that the leader's heartbeats can't get through. The members at the two
+ * ends of the link each decide independently, based on what they receive.
  *
- * <p><b>Problem.</b> Entries or forwarded writes keep the buffer of a thin link full, so it drops the packets of the other
- * connections. TCP then backs off for seconds, and the members take each other for dead, although data arrives.
+ * <p><b>Problem.</b> Replicated entries or forwarded writes can keep the buffer of a low-bandwidth link full, so that
+ * the link drops the packets of other connections. TCP then backs off for seconds on the connection that carries the
+ * heartbeats. Each member would consider the other dead, although data is still arriving.
  *
- * <p><b>Rule.</b> A link is congested once such data arrives while the heartbeats are late. A member that is frozen, stalled or cut
- * off neither sends entries nor acknowledges calls. The verdict ends soon after the data stops, and at once if the peer shows that it
- * does not lead, because its heartbeats are then not late, but over.
+ * <p><b>Rule.</b> A link is considered congested as soon as entries or forwarded writes arrive while the heartbeats are
+ * late. A frozen, stalled or partitioned member is not mistaken for congestion, because it neither sends entries nor
+ * acknowledges calls. The link stops being considered congested soon after the data stops. That happens immediately if
+ * the peer reveals that it is not the leader, because its heartbeats have then ended and are not merely late.
  *
- * <p>After a pause of either member, data can overtake a heartbeat too. So the verdict also ends once the heartbeats are on time again.
- * Only if they are late repeatedly does it outlast their return, because the next delay may then hold up the data as well.
+ * <p>Data can also overtake a heartbeat after either member was paused. The link therefore also stops being considered
+ * congested once the heartbeats are on time again. The exception is a link whose heartbeats have been late repeatedly.
+ * Such a link remains congested even after the heartbeats return, because the next delay may hold up the data as well.
  *
  * <p>This class has no clock or I/O. Any thread may call it.
  */

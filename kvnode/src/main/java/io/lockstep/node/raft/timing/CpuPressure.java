@@ -5,8 +5,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Knows which members are short of CPU time, so that being busy is not taken for being dead or far away. This member
- * measures its own {@link LostTime}, and the voters report theirs to the {@code LatencyMonitor}. Any thread may call.
+ * Tracks which members are short of CPU time, so that a busy member is not mistaken for a dead or distant one. This
+ * member measures its own {@link LostTime}, and the other voters report theirs through the {@code LatencyMonitor}. Any
+ * thread may call this class.
  */
 public final class CpuPressure {
     /** A member is short of CPU if it loses this much of its time. */

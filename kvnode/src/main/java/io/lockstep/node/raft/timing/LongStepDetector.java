@@ -2,7 +2,11 @@ package io.lockstep.node.raft.timing;
 
 import java.lang.management.ManagementFactory;
 
-/** Tells a step that has much to compute from one that is stuck. One thread uses an instance, once in each tick. */
+/**
+ * Distinguishes a step of work that takes long because it has much to compute from a step that is stuck. It does so by
+ * checking whether the working thread uses CPU time. An instance is used by a single thread, which calls it once per
+ * timer tick.
+ */
 public final class LongStepDetector {
     /** A thread counts as computing if it uses at least this much CPU time in a tick. With less, it is only polling. */
     private static final long COMPUTING_NANOS = 1_000_000;

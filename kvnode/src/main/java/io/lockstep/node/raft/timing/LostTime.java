@@ -3,15 +3,17 @@ package io.lockstep.node.raft.timing;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures the time in which an event loop could not listen, by how late it runs a periodic probe. That covers a container's
- * CPU limit, a busy host, stolen time, garbage collection, and the loop's own backlog.
+ * Measures the <i>lost time</i> of an event loop: the time during which the loop was unable to listen to its sockets.
+ * The loop runs a periodic probe, and any delay of that probe counts as lost time. This captures the effects of a
+ * container's CPU limit, a busy host, CPU time stolen by a hypervisor, garbage collection, and the loop's own backlog.
  *
- * <p>For example, with a quarter of a core Linux stops a busy process for 75 ms of each 100. Its {@code share} is then about
- * 0.75, and it loses 3 s for each second in which it listens.
+ * <p>For example, if a busy process is limited to a quarter of a core, Linux suspends it for 75 ms out of every 100 ms.
+ * Its {@code share} of lost time is then about 0.75, which means that it loses 3 s for each second in which it listens.
  *
  * @param dueNanos when the next probe should run
- * @param recentNanos the time lost during about the last second of listening
- * @param share the lost part of about the last second. One long pause adds little to it, since that is no lack of CPU time
+ * @param recentNanos the time that was lost during roughly the last second of listening
+ * @param share the fraction of roughly the last second that was lost. A single long pause adds little to it, because
+ *     such a pause does not indicate a shortage of CPU time
  */
 public record LostTime(long probedNanos, long dueNanos, long recentNanos, double share) {
     /** Timers are this late on an idle machine. */

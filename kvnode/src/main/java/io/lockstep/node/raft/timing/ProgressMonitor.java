@@ -1,11 +1,14 @@
 package io.lockstep.node.raft.timing;
 
 /**
- * Rates the progress of one kind of work, from healthy to hung, by sampling its {@link StepTracker} on each tick.
+ * Rates the progress of one kind of work, such as log writes, on a scale from healthy to hung. It samples the work's
+ * {@link StepTracker} on each timer tick.
  *
- * <p>Time is counted in ticks, so a pause of the whole process counts as one tick, however long it lasts. A step
- * <i>waits</i> during a tick if its thread uses no CPU. A step that has computed for some time may wait for as long
- * again: after it has written gigabytes, it has to sync them.
+ * <p>Time is counted in ticks, so a pause of the whole process counts as a single tick, however long the pause lasts. A
+ * step of the work is said to <i>wait</i> during a tick if its thread uses no CPU time in that tick. A step that has
+ * been computing for some time is allowed to wait for the same amount of time before its waiting counts as a delay. The
+ * reason is that a step that has written gigabytes also has to sync them. For example, a step that computes for 5 s and
+ * then waits for 7 s is delayed by 2 s.
  *
  * <p>This class has no clock or I/O.
  */

@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks the steps of one kind of work, such as log writes, so that the watchdog can detect a stall. It shows whether a
- * step is in progress, and whether it is still the same step. One thread at a time does the work. Recording a step
- * needs no clock and no lock.
+ * Tracks the steps of one kind of work, such as the individual writes to the log, so that the watchdog thread can
+ * detect a stall. The watchdog can see whether a step is in progress, and whether it is still the same step as at the
+ * previous check. Only one thread at a time may do the work. Recording a step needs neither a clock nor a lock.
  */
 public final class StepTracker {
     /** Written by the working thread, read by the watchdog. */

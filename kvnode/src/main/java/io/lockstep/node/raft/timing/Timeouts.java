@@ -5,24 +5,32 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how long this member waits before it gives up on another one. All such timeouts come from here. The table has them for the
- * default election timeout of 1 s. Where two extensions apply, the longer one counts.
+ * Decides how long this member waits before it gives up on another member. All timeouts between members are computed
+ * here.
+ *
+ * <p>The table lists the timeouts for the default election timeout of 1 s, and the causes that extend them. The number
+ * in parentheses is the most that a cause can add. If two extensions apply, only the longer one is added.
  *
  * <pre>
- * who gives up    on              after      extended by
- * a follower      its leader      1 s        lost CPU time at either end (3 s), or congestion of their link (15 s)
- * a leader        its majority    0.9 s      lost CPU time of any voter (3 s), or congestion that a majority depends on (15 s)
- * a leader        a transfer      1 s        nothing, because it accepts no write meanwhile
- * a stopping one  its successor   1 s        lost CPU time of any voter (3 s)
- * a candidate     an election     1 to 8 s   failed terms, and the write of its vote
- * any member      a connection    2 s        lost CPU time at either end (3 s), or congestion of that link (3 s)
+ * who waits          for what               timeout   extended by
+ * a follower         its leader             1 s       lost CPU time at either end (3 s), or link congestion (15 s)
+ * a leader           a majority             0.9 s     lost CPU time of any voter (3 s), or congestion of a link that
+ *                                                     the majority depends on (15 s)
+ * a leader           a leadership transfer  1 s       nothing, because the leader accepts no writes during a transfer
+ * a stopping leader  its successor          1 s       lost CPU time of any voter (3 s)
+ * a candidate        an election            1 to 8 s  terms without a winner, and the time needed to write its vote
+ * any member         a connection           2 s       lost CPU time at either end (3 s), or link congestion (3 s)
  * </pre>
  *
- * <p>The figures in brackets are the most that each cause adds. Lost CPU time adds as much as was lost, and two thirds of it are forgotten
- * in each second. A member's own pause counts as lost time, but a single pause of another member hardly does.
+ * <p>Lost CPU time (see {@link LostTime}) extends a timeout by as much time as was recently lost. This amount decays by
+ * about two thirds each second. A pause of this member counts as lost time, whereas a single pause of another member
+ * has almost no effect.
  *
- * <p>A longer timeout only delays an election; no read relies on one. Each call computes its result anew, because after a pause JRaft's
- * timers may run before any of ours. This class has no clock or I/O, and any thread may call it.
+ * <p>A longer timeout only delays an election. It can't make a read incorrect, because no read relies on a timeout.
+ * Each method computes its result when it is called instead of caching it, because after a pause, JRaft's timers may
+ * run before any of Lockstep's timers could update a cache.
+ *
+ * <p>This class has no clock or I/O, and any thread may call it.
  */
 public final class Timeouts {
     /** Enough for two syncs of three seconds. A longer wait would delay the recovery after a fault has ended. */

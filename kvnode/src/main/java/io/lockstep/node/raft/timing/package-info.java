@@ -1,6 +1,7 @@
 /**
- * Decides how long a member waits for another one, and measures what those timeouts depend on: congestion, lost CPU time and the
- * progress of work. It has no threads, and each class says who may call it.
+ * Decides how long a member waits for another member, and measures the inputs of those timeouts: network congestion,
+ * lost CPU time and the progress of work. The package has no threads of its own. The comments of each class say which
+ * threads may call it.
  */
 @NullMarked
 package io.lockstep.node.raft.timing;
