@@ -6,11 +6,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses at which of a peer's addresses to dial. A link keeps its address for as long as that works, even if the member list no longer
- * has it: an operator may update a member before it moves. It is not thread-safe.
+ * Chooses which of a peer's addresses to dial. A link keeps using its current address for as long as the address works,
+ * even if the member list no longer contains it. The reason is that an operator may update a member's address before
+ * the member actually moves. This class is not thread-safe.
  *
- * <p>The listed addresses come first. Those that the peer advertises on its own streams follow, so a member that restarts at a new address
- * is reached before its update. But a copy of a running member gets nothing, because the listed address still answers.
+ * <p>The addresses in the member list are tried first. They are followed by the addresses that the peer advertises on
+ * the streams that it opens to this member. A member that restarts at a new address is therefore reachable even before
+ * the member list is updated. A clone of a running member, on the other hand, receives no traffic, because the original
+ * still responds at the listed address.
  */
 final class AddressRotation {
     private List<PeerAddress> listed;

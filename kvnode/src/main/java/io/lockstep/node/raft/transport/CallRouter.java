@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends and serves calls between members. A call has definitely failed if nothing was sent. Its outcome is unknown if
- * the response was lost.
+ * Sends calls to other members, and dispatches their calls to the registered handlers. If a call could not be sent, it
+ * is reported as definitely failed. If it was sent but the response was lost, its outcome is reported as unknown.
  */
 public final class CallRouter implements PeerMessenger {
     private static final Logger LOG = LoggerFactory.getLogger(CallRouter.class);

@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a {@link CongestionRule} for each role of this member on one link. */
+/**
+ * Tracks whether the link to one peer is congested. It keeps two instances of {@link CongestionRule}: one for when this
+ * member is the leader, and one for when it follows the peer.
+ */
 final class CongestionMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(CongestionMonitor.class);
     private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);

@@ -9,10 +9,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Holds back the outgoing frames of one stream, to simulate a slow link. Frames keep their order, also when the delay
- * changes, and none is lost: a full line sends its oldest frames early. Without a delay, a frame passes at once.
+ * Delays the outgoing frames of one stream, to simulate a slow link. Frames keep their order, even when the delay
+ * changes. No frame is dropped: if the queue is full, the oldest frames are sent early. If no delay is set, a frame is
+ * sent immediately.
  *
- * <p>The stream's lock guards the line. Sending threads already hold it, and the timer thread takes it.
+ * <p>This object is guarded by the lock of its stream. Sending threads already hold that lock when they call, and the
+ * timer thread acquires it.
  */
 final class DelayLine {
     static final int MAX_FRAMES = 65_536;

@@ -1,16 +1,19 @@
 package io.lockstep.node.raft.transport;
 
 /**
- * Tells a dead connection from a slow one.
+ * Distinguishes a dead connection from a slow one.
  *
- * <p><b>Problem.</b> TCP keeps a connection for minutes after a firewall has forgotten it. But a late response proves
- * nothing, because the peer may be waiting for its disk, and neither does a response on another connection.
+ * <p><b>Problem.</b> TCP keeps a connection open for minutes after a firewall has silently dropped it. A late response
+ * does not prove that the connection is dead, because the peer may be waiting for its disk. A response on another
+ * connection to the same peer proves nothing about this connection either.
  *
- * <p><b>Rule.</b> A connection that is needed and has fallen silent gets a ping, which the peer's event loop answers at
- * once. The connection is dead if nothing at all arrives within the timeout. A ping may wait behind much data, but then
- * the peer acknowledges that data as it arrives: see {@link InboundMeter}.
+ * <p><b>Rule.</b> If a connection is needed but has become silent, this member sends a ping on it, to which the peer's
+ * event loop responds immediately. The connection is dead if nothing at all arrives on it within the timeout. The ping
+ * may be queued behind a lot of data, but in that case the peer acknowledges the data as it arrives (see
+ * {@link InboundMeter}), so the connection is not silent.
  *
- * <p>This class has no clock or I/O: the timer thread passes in the time of a {@link ListeningClock}, and gets a verdict.
+ * <p>This class has no clock or I/O. The timer thread passes in the time of a {@link ListeningClock}, and gets a
+ * verdict back.
  */
 final class FailureDetector {
     /** What waits for the connection. */

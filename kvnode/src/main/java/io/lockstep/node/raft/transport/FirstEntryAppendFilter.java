@@ -7,11 +7,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Decides whether to refuse or trim an AppendEntries request that begins with the first entry of the log.
+ * Decides whether to refuse or trim an AppendEntries request that begins with the very first entry of the log. The
+ * request is refused if this member must start from a snapshot, and trimmed if a snapshot already covers some of its
+ * entries.
  *
- * @param needsSnapshot whether the member can't start with that entry, because it lacks the state that the founders
- *     started with
- * @param snapshotIndex the last entry in the member's newest snapshot; 0 if it has none
+ * @param needsSnapshot whether this member is unable to start from the first entry, because it lacks the state with
+ *     which the initial members started, such as a restored backup
+ * @param snapshotIndex the index of the last entry in this member's newest snapshot, or 0 if it has no snapshot
  */
 public record FirstEntryAppendFilter(BooleanSupplier needsSnapshot, LongSupplier snapshotIndex) {
     /**

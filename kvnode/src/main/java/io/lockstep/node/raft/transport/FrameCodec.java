@@ -18,10 +18,11 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /**
- * Writes and reads the wire format of {@link Frame} without building that message.
+ * Encodes and decodes the wire format of the protobuf message {@link Frame} directly, without creating a Frame object.
  *
- * <p>A message is encoded at once, in the caller's thread. JRaft's requests point into buffers that it reuses when a
- * call has ended, and a call may end by timeout while gRPC still holds the message. So gRPC gets a copy of the bytes.
+ * <p>A message is encoded immediately on the caller's thread, so that gRPC gets its own copy of the bytes. The copy is
+ * needed because JRaft's requests point into buffers that JRaft reuses once a call has ended, and a call may time out
+ * while gRPC still holds the message.
  */
 final class FrameCodec {
     static final MethodDescriptor<byte[], Inbound> CONNECT = MethodDescriptor.<byte[], Inbound>newBuilder()

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and checks the first frames of every stream between peers. They say which member talks to which, in which
- * cluster, and in which version of the protocol.
+ * Builds and checks the first frames of every stream between peers. These frames identify the sending member, the
+ * receiving member, the cluster and the version of the peer protocol.
  */
 final class Handshake {
     /** The version of the peer protocol. Increase it when older members can't understand newer ones. */

@@ -7,8 +7,11 @@ import io.lockstep.proto.peer.Testimony;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the handshake that detects a rolled-back disk. It compares what two members remember of each other with
- * what their disks hold. Event loops and the timer call it. The default methods remember nothing and accept every peer.
+ * The part of the handshake that detects a disk that was rolled back to an earlier state. For each of the two members,
+ * it compares the contents of the member's disk with what the other member remembers about it.
+ *
+ * <p>Event loops and the transport's timer thread call the verifier. The default methods remember nothing and accept
+ * every peer.
  */
 public interface HandshakeVerifier {
     HandshakeVerifier NONE = new HandshakeVerifier() {};

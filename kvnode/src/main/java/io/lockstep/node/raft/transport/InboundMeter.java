@@ -7,8 +7,9 @@ import io.grpc.ServerStreamTracer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the bytes of one stream as they arrive. gRPC delivers only whole frames, and on a thin link one frame can take
- * longer than any timeout. The meter shows that such a transfer makes progress.
+ * Counts the bytes of one stream as they arrive. gRPC delivers only complete frames, and on a low-bandwidth link a
+ * single frame can take longer to arrive than any timeout allows. The meter shows that such a transfer is still making
+ * progress.
  */
 final class InboundMeter {
     /** More than the pings of one tick, and less than one HTTP/2 frame of a large message. */

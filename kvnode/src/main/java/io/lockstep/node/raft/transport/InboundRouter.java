@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Passes what arrives at the peer port to JRaft or to the handlers of calls, and reports its progress to the sender's link. */
+/**
+ * Routes the requests that arrive at the peer port. Raft's requests go to JRaft, and other calls go to their registered
+ * handlers. The router also reports arriving data and heartbeats to the {@link PeerLink} of the sending member.
+ */
 final class InboundRouter implements PeerServer.Requests {
     private final CallRouter calls;
     private final LongFunction<@Nullable PeerLink> links;

@@ -19,7 +19,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that a peer has opened, once its handshake is accepted. JRaft keeps per-connection data in the attributes.
+ * A stream that a peer has opened to this member, and whose handshake was accepted. JRaft sees the stream as a
+ * connection, and stores its per-connection data in the stream's attributes.
  */
 final class InboundStream implements Connection {
     private final ServerCall<Inbound, byte[]> call;

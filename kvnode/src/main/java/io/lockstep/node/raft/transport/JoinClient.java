@@ -21,7 +21,7 @@ import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one member of a running cluster to accept this node. Blocks. */
+/** Sends a join request to one member of a running cluster, asking the cluster to accept this node. The call blocks. */
 public final class JoinClient {
     private static final String HTTP_1_IN_HEX = HexFormat.of().formatHex("HTTP/".getBytes(StandardCharsets.US_ASCII));
 

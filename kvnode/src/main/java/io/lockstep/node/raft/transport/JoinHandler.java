@@ -11,9 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers join requests, in which a node with an empty data directory asks for its identity. Anyone who reaches the
- * port may ask, so only a member that was added and has not started yet gets an identity. The function given to
- * {@link #answeredBy} decides that. With TLS, the port has already checked the node's certificate.
+ * Responds to join requests, in which a node with an empty data directory asks the cluster for its identity.
+ *
+ * <p>Anyone who can reach the peer port can send such a request. An identity is therefore handed out only for a member
+ * that has been added to the cluster and has not started yet. The function that is passed to {@link #answeredBy} makes
+ * this decision. If TLS is enabled, the peer port has already verified the node's certificate.
  */
 final class JoinHandler {
     private static final Logger LOG = LoggerFactory.getLogger(JoinHandler.class);

@@ -7,7 +7,10 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the inputs of {@link Timeouts} from the links. Any thread may call, also under JRaft's lock. */
+/**
+ * Supplies {@link Timeouts} with its inputs, which it reads from the links to the peers. Any thread may call this
+ * class, even while it holds JRaft's lock.
+ */
 final class LinkSignals implements Timeouts.Signals {
     private final CpuPressure cpu;
     private final LongFunction<@Nullable PeerLink> links;

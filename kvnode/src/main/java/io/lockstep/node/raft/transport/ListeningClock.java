@@ -5,8 +5,9 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /**
- * The clock of one connection's timeouts. It stands still while the connection's event loop is too busy to read its socket,
- * because the peer's answer may be waiting there. Timer thread only.
+ * The clock that measures the timeouts of one connection. The clock stops while the connection's event loop is too busy
+ * to read its socket, because the peer's response may already be waiting in the socket. Only the transport's timer
+ * thread uses this class.
  */
 final class ListeningClock {
     private final Supplier<Future<?>> nextPoll;

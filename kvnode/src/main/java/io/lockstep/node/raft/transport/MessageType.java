@@ -13,9 +13,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type of a frame's body. The numbers are on the wire, so never change or reuse one. No other messages are parsed.
- * Of JRaft's requests these are the six that consensus needs; its administrative requests have no number, so nobody can
- * send one.
+ * The type of the message in a frame's body. The numbers are part of the wire format, so never change or reuse a
+ * number.
+ *
+ * <p>Only messages of these types are parsed. Of JRaft's requests, the list includes only the six that consensus needs.
+ * JRaft's administrative requests have no number, so nobody can send them to a member.
  */
 enum MessageType {
     HELLO(1, Hello.getDefaultInstance()),

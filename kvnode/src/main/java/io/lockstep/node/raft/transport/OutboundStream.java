@@ -29,12 +29,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that this member has opened to a peer, for one lane. It sends the handshake, then requests in the order in
- * which {@link #send} is called, and matches the responses with them. When the stream ends, {@link PeerLink} opens
- * another one.
+ * A stream that this member has opened to a peer. Each stream serves one lane, which is one kind of traffic, such as
+ * entries or heartbeats. The stream first sends the handshake. It then sends requests in the order in which
+ * {@link #send} is called, and matches each response with its request. When the stream ends, {@link PeerLink} opens a
+ * new one.
  *
- * <p>A transfer of entries or of a snapshot times out on silence: its timeout restarts whenever it makes progress.
- * Otherwise JRaft would send again what is still waiting for a thin link. Other requests have a fixed deadline.
+ * <p>A transfer of entries or of a snapshot times out only if it stops making progress: any progress restarts its
+ * timeout. With a fixed deadline, JRaft would resend data that is still queued for a low-bandwidth link. All other
+ * requests do have a fixed deadline.
  */
 final class OutboundStream {
     /**

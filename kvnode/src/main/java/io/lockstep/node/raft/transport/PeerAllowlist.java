@@ -8,16 +8,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The nodes that may connect to this member: those in its applied member list, and <i>guests</i>.
+ * The nodes that may connect to this member. These are the nodes in the member list that this member has applied, and
+ * the <i>guests</i>.
  *
- * <p>A guest claims to have joined this cluster and is not in the list. The claim may be true: after a crash the list
- * is as old as the last flush of the state. Only the log can update the list, and to get the log this member may need
- * the guest's entries or vote. So Raft accepts messages from members outside its configuration, and this class does
- * too, but only Raft's messages, and only until the list has caught up. With TLS, a guest has shown a certificate of
- * the cluster.
+ * <p>A guest is a node that claims to have joined this cluster, but is not in the member list. The claim may be true,
+ * because after a crash the list is only as recent as the last flush of the state. The list can be updated only by
+ * applying the log, and to obtain the log, this member may need the guest's entries or the guest's vote. For this
+ * reason, Raft accepts messages from members outside its configuration. This class accepts guests too, but only for
+ * Raft's own messages, and only until the member list has caught up. If TLS is enabled, a guest has already presented a
+ * certificate that the cluster trusts.
  *
- * <p>A guest may have replaced a listed member at the same address. Incarnations only rise, so the higher one gets the
- * address. JRaft's messages name the incarnation, so the guest never answers in place of the former member.
+ * <p>A guest may have replaced a listed member at the same address. Each replacement has a higher incarnation number
+ * than its predecessor, so the address is assigned to the member with the higher incarnation. JRaft's messages include
+ * the incarnation, so the guest never responds to a message that was meant for the former member.
  */
 final class PeerAllowlist {
     private static final int MAX_GUESTS = 16;

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One gRPC channel to a peer, with its timeouts. Guarded by the lock of its {@link PeerLink}, which has the streams. */
+/**
+ * One gRPC channel to a peer, together with its timeouts. The {@link PeerLink} that owns the connection keeps the
+ * streams, and its lock guards this object.
+ */
 final class PeerConnection {
     /** The maximum number of times that the handshake timeout doubles. */
     private static final int MAX_DOUBLINGS = 4;

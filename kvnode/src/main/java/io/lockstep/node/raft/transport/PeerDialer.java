@@ -12,7 +12,7 @@ import io.lockstep.proto.host.GrpcChannelBuilders;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the channels to other members, with this member's certificates if it has any. */
+/** Creates the gRPC channels to other members. The channels use this member's TLS certificates, if it has any. */
 record PeerDialer(RaftConfig config, @Nullable PortTlsContexts tls) {
     static PeerDialer of(RaftConfig config) throws RaftStartException {
         PeerTls files = config.port().tls().orElse(null);

@@ -4,10 +4,12 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.lockstep.node.raft.PeerAddress;
 
 /**
- * Translates between our addresses and JRaft's names for members: host, port and incarnation, separated by colons.
+ * Translates between a {@link PeerAddress} and JRaft's id of a member. JRaft's id consists of the host, the port and
+ * the incarnation, separated by colons.
  *
- * <p>The colons of an IPv6 address become underscores, because JRaft can't fetch a snapshot from an address in
- * brackets. So the underscores of a host name become tildes, which {@link PeerAddress} does not accept.
+ * <p>The colons within an IPv6 address are replaced with underscores, because JRaft can't fetch a snapshot from an
+ * address in brackets. To keep the translation reversible, the underscores in a host name are replaced with tildes. A
+ * real host never contains a tilde, because {@link PeerAddress} rejects it.
  */
 public final class PeerIds {
     private PeerIds() {}

@@ -28,10 +28,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The three connections to one peer, each with a stream per lane. Entries and snapshots have their own, so that they can
- * fill the link while no heartbeat waits behind them. So do the calls that clients wait for, on the clients' event
- * loops. A timer opens missing streams, drops dead connections, tries the peer's addresses in turn, and backs off after a refusal. Callers never wait for a
- * connection.
+ * The link to one peer, which consists of three connections. Each connection has one stream for each of its lanes,
+ * where a lane is one kind of traffic.
+ *
+ * <ul>
+ *   <li>One connection carries heartbeats, votes and internal calls between the members.
+ *   <li>One connection carries entries and snapshots, so that they can saturate the network while no heartbeat queues
+ *       behind them.
+ *   <li>One connection carries the calls that clients are waiting for. It runs on the event loops that serve the
+ *       clients.
+ * </ul>
+ *
+ * <p>The transport's timer thread maintains the link. It opens missing streams, drops dead connections, tries the
+ * peer's addresses in turn, and backs off after the peer has refused this member. Callers never wait for a connection
+ * to be established.
  */
 final class PeerLink implements OutboundStream.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);

@@ -9,8 +9,8 @@ import com.alipay.sofa.jraft.util.SPI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects JRaft to the peer port. JRaft finds it by its service loader, once per JVM. It opens no port, because
- * {@link PeerTransport} has done so before.
+ * Makes JRaft send its requests through Lockstep's peer port. JRaft finds this factory through its service loader, once
+ * per JVM. The factory does not open a port, because {@link PeerTransport} has already opened it.
  */
 @SPI(name = "lockstep", priority = 100)
 public final class PeerRpcFactory implements RaftRpcFactory {

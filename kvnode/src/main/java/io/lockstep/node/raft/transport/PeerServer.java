@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listening side of the peer port: checks the handshake of each stream, and passes on the requests after it. */
+/**
+ * The listening side of the peer port. It checks the handshake of each incoming stream, and then passes the stream's
+ * requests on to their handler.
+ */
 final class PeerServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
     private static final long HANDSHAKE_SECONDS = 5;

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Starts TLS on a connection to the peer port, and lets the port's contexts watch the handshake. While the members switch
- * to TLS one by one, it also accepts connections without. A connection's first byte then tells which kind it is. This needs
- * grpc-netty's internal API, because gRPC would otherwise send its preface before that byte arrives.
+ * Starts TLS on an incoming connection to the peer port, and lets {@link PortTlsContexts} observe the TLS handshake.
+ *
+ * <p>While the members are switching to TLS one by one, this class also accepts connections without TLS. It then uses
+ * the first byte of a connection to tell whether the peer uses TLS. This requires grpc-netty's internal API, because
+ * gRPC would otherwise send its HTTP/2 preface before that byte has arrived.
  */
 final class PeerTlsNegotiator implements ProtocolNegotiator {
     private static final int TLS_HANDSHAKE = 22;

@@ -44,8 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The peer port of one member. It listens, keeps a {@link PeerLink} to every other member, and carries three kinds of
- * messages: JRaft's, calls between nodes, and requests to join.
+ * The peer port of one member. It listens for incoming connections, and maintains a {@link PeerLink} to every other
+ * member. It carries three kinds of messages: JRaft's messages, Lockstep's own calls between nodes, and requests to
+ * join the cluster.
  */
 public final class PeerTransport implements AutoCloseable {
     /**

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A request in flight. It is completed only once, by the thread that removes it from the map of pending requests. */
+/**
+ * A request that is waiting for its response. It is completed only once, by the thread that removes it from the map of
+ * pending requests.
+ */
 final class PendingRequest {
     private static final Logger LOG = LoggerFactory.getLogger(PendingRequest.class);
 

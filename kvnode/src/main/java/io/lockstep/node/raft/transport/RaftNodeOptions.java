@@ -4,9 +4,12 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import java.util.concurrent.TimeUnit;
 
 /**
- * JRaft's node options plus the transport, because JRaft's global RPC client factory is given only the options.
+ * JRaft's node options, extended with a reference to the transport. JRaft passes only these options to its global
+ * factory for RPC clients, so the factory has no other way to find the node's transport.
  *
- * <p>JRaft reads two timeouts from here whenever it judges a silence, and gets those of {@code Timeouts}.
+ * <p>Whenever JRaft decides whether a peer has been silent for too long, it reads the election timeout or the leader
+ * lease timeout from these options. This class overrides both getters, so that JRaft gets the current values from
+ * {@code Timeouts}.
  */
 public final class RaftNodeOptions extends NodeOptions {
     private final PeerTransport transport;

@@ -30,20 +30,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the requests of peers to JRaft, each on the right thread:
+ * Passes the requests of peers to JRaft, and chooses the thread on which each request runs:
  *
  * <ul>
- *   <li>Heartbeats and small AppendEntries run on the event loop that received them, because waking another thread
- *       costs more than handling them. That excludes those which would wait for the disk: JRaft syncs a new term
- *       on the calling thread, and holds its lock meanwhile.
- *   <li>Larger AppendEntries, and small ones behind them, run in order on the one thread that JRaft selects for them.
- *   <li>All others run on a pool, because the installation of a snapshot blocks its thread until the copy is complete.
+ *   <li>Heartbeats and small AppendEntries requests run on the event loop that received them, because waking another
+ *       thread costs more than handling them. The exception is a request that would wait for the disk. This happens
+ *       because JRaft syncs a new term on the calling thread, and holds its lock during the sync.
+ *   <li>Larger AppendEntries requests run in order on the single append thread that JRaft selects for the sender. Small
+ *       requests that arrive while larger ones are queued run there too.
+ *   <li>All other requests run on a thread pool, because a request to install a snapshot blocks its thread until the
+ *       download is complete.
  * </ul>
  *
- * <p>JRaft is not notified when a stream ends. It would stop that one thread while it holds the lock that the thread
- * needs to end, so that the member would answer nothing for 15 s after every lost connection. Nor does it need to know:
- * its data belongs to a pair of members and not to a stream, its numbering follows the order in which requests run on
- * that thread, and each accepted request is answered, even if the stream is gone.
+ * <p>This class deliberately does not notify JRaft when a stream ends. JRaft would then stop the append thread while
+ * holding a lock that this thread needs in order to exit. As a result, the member would respond to nothing for 15 s
+ * after every lost connection.
+ *
+ * <p>JRaft does not need the notification either, for three reasons. Its data about a connection belongs to a pair of
+ * members, and not to a stream. It numbers the requests in the order in which they run on the append thread. And each
+ * accepted request is answered, even if its stream is gone.
  */
 public final class RaftRequestDispatcher extends RaftService {
     private static final Logger LOG = LoggerFactory.getLogger(RaftRequestDispatcher.class);

@@ -24,12 +24,13 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends JRaft's requests to peers. Nothing here waits for a connection. If a peer can't be reached, JRaft gets a
- * {@link RemotingException} at once, because it holds the node's lock while it sends.
+ * Sends JRaft's requests to peers. This class never waits for a connection, because JRaft holds the node's lock while
+ * it sends. If a peer can't be reached, JRaft gets a {@link RemotingException} immediately.
  *
- * <p>One event loop handles the responses to heartbeats and small requests, because waking another thread costs more
- * than handling them. After a large request JRaft may have to read much of the log for a member that is behind, so its
- * own threads handle those responses.
+ * <p>The responses to heartbeats and to small requests are handled on a single event loop, because waking another
+ * thread costs more than handling them. The responses to large requests are handled on JRaft's own threads. After such
+ * a response, JRaft may have to read a large part of the log for a member that is behind, which would block the event
+ * loop.
  */
 final class RaftRpcClient implements RpcClient {
     /**

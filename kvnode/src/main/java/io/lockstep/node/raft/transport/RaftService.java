@@ -2,7 +2,10 @@ package io.lockstep.node.raft.transport;
 
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 
-/** Answers peers' requests to JRaft. Called on event loops, so it must not block for long and must not throw. */
+/**
+ * Handles the requests that peers send to JRaft. It is called on event loops, so it must not block for long and must
+ * not throw.
+ */
 public abstract class RaftService implements AutoCloseable {
     RaftService() {}
 

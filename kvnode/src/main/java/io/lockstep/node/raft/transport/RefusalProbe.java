@@ -32,9 +32,11 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a peer's port refuses connections. A dying process, or a proxy in front of a dead one, accepts and hangs up
- * without a byte, which counts too. The probe begins the protocol, because some proxies connect to their backend only then. A timeout
- * or an unknown host proves nothing.
+ * Checks whether a peer's port refuses connections, which is evidence that the peer has crashed.
+ *
+ * <p>A dying process, or a proxy in front of a dead process, accepts a connection and then closes it without sending a
+ * byte. This counts as a refusal too. The probe sends the first bytes of the protocol, because some proxies connect to
+ * their backend only after they have received data. A timeout or an unknown host does not count as a refusal.
  */
 final class RefusalProbe {
     /** One connection alone may fall victim to the reset that has ended the peer's streams. */

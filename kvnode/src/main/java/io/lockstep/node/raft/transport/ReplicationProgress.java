@@ -6,8 +6,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of JRaft's replication to one peer, derived from its requests and responses. The threads that send and
- * those that handle responses write it; the watchdog, the apply thread and {@code MembershipReconciler} read it.
+ * The progress of JRaft's replication to one peer, derived from the requests and responses that pass through the
+ * transport.
+ *
+ * <p>The threads that send requests and the threads that handle responses update the progress. The watchdog thread, the
+ * apply thread and {@code MembershipReconciler} read it.
  */
 public final class ReplicationProgress {
     /** The number of snapshots in flight to the peer. */

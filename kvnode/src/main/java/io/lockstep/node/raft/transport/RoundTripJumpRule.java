@@ -3,12 +3,15 @@ package io.lockstep.node.raft.transport;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when to replace a connection whose round trip has jumped, as after a change of route.
+ * Decides when to replace a connection whose round-trip time has suddenly increased, for example after the network
+ * route has changed.
  *
- * <p>TCP's BBR sizes its window by the shortest round trip of the last 10 s. If that grows from 1 ms to 150 ms, the window
- * falls to a few packets, and grows back only slowly. A new connection measures the path anew.
+ * <p>BBR, one of TCP's congestion control algorithms, sizes its window according to the shortest round trip of the last
+ * 10 s. If the round trip jumps from 1 ms to 150 ms, the window shrinks to a few packets, and grows back only slowly. A
+ * new connection recovers sooner, because it measures the path from scratch.
  *
- * <p>A queue on a thin link looks the same, and a new connection does not help there. So replacements are rare.
+ * <p>A queue that builds up on a low-bandwidth link causes the same symptoms, but a new connection does not help in
+ * that case. This rule therefore allows replacements only rarely.
  */
 final class RoundTripJumpRule {
     private static final long MIN_ROUND_TRIP_NANOS = TimeUnit.MILLISECONDS.toNanos(30);

@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds {@link RoundTripJumpRule} with the kernel's measurements of one connection, which a busy member can't distort. It
- * does nothing unless the kernel uses BBR.
+ * Passes the kernel's round-trip measurements for one connection to {@link RoundTripJumpRule}. The kernel's
+ * measurements are used because they stay accurate even when a member is busy. This class does nothing unless the
+ * kernel uses BBR for TCP congestion control.
  */
 final class RoundTripMonitor {
     private static final boolean IS_NEEDED = usesBbr() && Epoll.isAvailable();

@@ -4,7 +4,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.Message;
 import io.lockstep.proto.peer.Lane;
 
-/** Decides which of JRaft's messages are dropped or refused while this member is stalled, so that it does not lead. */
+/**
+ * Decides which of JRaft's messages are dropped or refused while this member is stalled, for example because its disk
+ * hangs. The filter keeps a stalled member from becoming or remaining the leader.
+ */
 public final class StalledMemberFilter {
     /** The watchdog writes this field and the next. The threads that send and receive JRaft's messages read them. */
     private volatile boolean fromElections;
