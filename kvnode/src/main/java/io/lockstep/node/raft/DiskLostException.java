@@ -1,9 +1,11 @@
 package io.lockstep.node.raft;
 
 /**
- * Signals that an initial member has lost its disk: its cluster is already running without it. It stops the Raft group,
- * and is used only if lost members are to be replaced. The member has neither voted nor stored an entry, so its node
- * may restart and ask to join.
+ * Signals that this node is one of the initial members and has lost its disk: its cluster is already running without
+ * it.
+ *
+ * <p>The Raft group stops with this exception only if the node is configured to replace lost members. The node has
+ * neither voted nor stored an entry, so it may safely restart and ask to join the cluster.
  */
 public final class DiskLostException extends Exception {
     private static final long serialVersionUID = 1L;

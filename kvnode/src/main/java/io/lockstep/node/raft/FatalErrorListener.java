@@ -3,8 +3,8 @@ package io.lockstep.node.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the first fatal error of the Raft group. The node has stopped voting and answering, and the process should
- * end.
+ * Handles the first fatal error of the Raft group. By the time of the call, the node has stopped voting and answering
+ * requests, and the process should exit.
  */
 @FunctionalInterface
 public interface FatalErrorListener {

@@ -6,12 +6,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The newest replicated member list that this member has applied. The list decides who may talk to this member, and at
- * which address. Raft's configuration decides who votes, and may be one step behind.
+ * The newest version of the replicated member list that this member has applied.
  *
- * @param members the current members, including this one unless it was removed
- * @param removed the ids of removed members; one that connects is notified of its removal
- * @param routes by member id; a member without one is reached at the address that names it
+ * <p>The list determines which nodes may talk to this member, and at which addresses they are reached. It does not
+ * determine who votes. That is decided by the Raft configuration, which may lag one change behind the list.
+ *
+ * @param members the current members, including this member unless it was removed
+ * @param removed the ids of removed members. If a removed member connects, it is notified of its removal
+ * @param routes the addresses to dial, by member id. A member that has no route is dialed at the address that
+ *     identifies it in Raft
  */
 public record GroupMembers(List<PeerMember> members, Set<Long> removed, Map<Long, PeerRoute> routes) {
     public GroupMembers {

@@ -1,6 +1,6 @@
 package io.lockstep.node.raft;
 
-/** Receives leadership changes, in order, on the apply thread. Must not block and must not throw. */
+/** Receives leadership changes in order, on the apply thread. A listener must not block and must not throw. */
 public interface LeadershipListener {
     /** This member leads, and has committed and applied an entry of its term. May be called twice for one term. */
     void onLeaderStart(long term);

@@ -1,12 +1,13 @@
 package io.lockstep.node.raft;
 
 /**
- * Injects partitions and delays into the links between this member and the others, in both directions. Callers' threads
- * and event loops call it before each message is sent and after each is received, so it must not block and must not
- * allocate.
+ * Injects partitions and delays into the links between this member and its peers, in both directions.
+ *
+ * <p>The transport calls the injector before it sends each message and after it receives each message. These calls run
+ * on the senders' threads and on event loops, so the injector must not block and must not allocate.
  *
  * <p>A blocked message is lost without an error, as in a partitioned network. Existing connections stay open until they
- * time out, and no new one can be made.
+ * time out, and no new connection can be established.
  */
 @FunctionalInterface
 public interface LinkFaultInjector {

@@ -4,11 +4,14 @@ import com.google.common.net.InetAddresses;
 import java.util.Set;
 
 /**
- * The address of a member's peer port, with the member's incarnation. A member's first address stays its name in Raft, wherever it moves.
+ * The address of a member's peer port, together with the member's incarnation. Raft identifies a member by its first
+ * address, and keeps doing so even if the member later moves to another address.
  *
- * @param host the advertised name or address: part of the member's identity in the log, so never resolved here
+ * @param host the advertised host name or IP address. It is part of the member's identity in the log, so this class
+ *     never resolves it
  * @param port the peer port
- * @param incarnation distinguishes members that were added at the same address one after the other; 0 for founders
+ * @param incarnation distinguishes members that were added one after the other at the same address; 0 for the cluster's
+ *     initial members
  */
 public record PeerAddress(String host, int port, int incarnation) {
     private static final Set<String> ANY = Set.of("0.0.0.0", "::");

@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Calls between the nodes of two members, over the peer port. Any thread; never blocks. */
+/**
+ * Sends requests to other members over the peer port, and registers the handlers for their requests. Any thread may
+ * call the methods, and they never block.
+ */
 public interface PeerMessenger {
     /**
      * Sends a request to a member. The future fails with a {@link KvException}: Failed if

@@ -1,6 +1,9 @@
 package io.lockstep.node.raft;
 
-/** Receives what the transport measures about one peer, on any thread. Must not block. */
+/**
+ * Receives the transport's measurements of the traffic with one peer. The methods may be called on any thread, and must
+ * not block.
+ */
 public interface PeerMetrics {
     PeerMetrics NONE = new PeerMetrics() {};
 

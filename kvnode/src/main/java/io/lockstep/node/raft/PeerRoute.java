@@ -3,10 +3,12 @@ package io.lockstep.node.raft;
 import java.util.List;
 
 /**
- * How to reach a member, according to the member list. Unlike its {@link PeerAddress name in Raft}, this can change.
+ * Describes how to reach a member, according to the member list. A route can change, unlike the
+ * {@link PeerAddress address} that identifies the member in Raft.
  *
- * @param addresses where to dial, in turn; at least one
- * @param awaitsTls whether the member may still lack TLS, while the cluster changes to it
+ * @param addresses the addresses to dial, which are tried in turn. There is at least one
+ * @param awaitsTls whether the member may still connect without TLS, because the cluster is in the middle of switching
+ *     to TLS
  */
 public record PeerRoute(List<PeerAddress> addresses, boolean awaitsTls) {
     public static final int MAX_ADDRESSES = 16;

@@ -7,9 +7,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * TLS on the peer port. The files are reloaded when they change.
+ * The TLS settings of the peer port. The certificate and key files are reloaded when they change.
  *
- * @param optional whether peers without TLS are allowed too, in both directions, while the members switch to TLS
+ * @param optional whether incoming and outgoing connections without TLS are allowed too. This is used while the members
+ *     switch to TLS
  */
 public record PeerTls(MemberTls member, boolean optional) {
     /**

@@ -3,7 +3,8 @@ package io.lockstep.node.raft;
 import io.lockstep.node.error.KvException;
 
 /**
- * Receives the outcome of a proposal at most once, on a thread of the group or on the proposing thread. Must not block.
+ * Receives the outcome of a proposal. The listener is called at most once, either on a thread of the Raft group or on
+ * the thread that made the proposal. It must not block.
  */
 public interface ProposalListener {
     /** The entry is committed, and this member has applied it. */

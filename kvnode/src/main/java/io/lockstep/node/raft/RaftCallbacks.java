@@ -1,7 +1,7 @@
 package io.lockstep.node.raft;
 
 /**
- * The parts that the node supplies to the Raft group: its state machine and its listeners.
+ * The objects that the node supplies to the Raft group: the state machine and the listeners.
  *
  * @param state the state machine, which must stay open until the group is closed
  */

@@ -1,11 +1,11 @@
 package io.lockstep.node.raft;
 
 /**
- * The leader and its term, captured at the same moment.
+ * The leader and its term, both captured at the same moment.
  *
- * @param leaderId the leader's member id, 0 when none is known
- * @param term the leader's term; while no leader is known, the last leader's term
- * @param self whether this member leads
+ * @param leaderId the leader's member id, or 0 if no leader is known
+ * @param term the leader's term. While no leader is known, this is the term of the last known leader
+ * @param self whether this member is the leader
  */
 public record RaftLeadership(long leaderId, long term, boolean self) {
     public boolean isKnown() {

@@ -1,16 +1,18 @@
 package io.lockstep.node.raft;
 
 /**
- * The limits of the Raft group. Start from {@link #DEFAULTS}, and change what differs.
+ * The limits of the Raft group. To get other limits, start from {@link #DEFAULTS} and change the values that differ.
  *
- * @param maxEntryBytes the largest log entry that may be proposed
- * @param maxLogMemoryBytes the total size of the entries kept in memory until they are durable and applied; beyond
- *     that, proposals fail as busy
- * @param snapshotLogBytes a snapshot is saved after this many bytes of log
- * @param snapshotEntries a snapshot is saved after this many entries, unless the byte limit is reached first
- * @param truncationLagEntries how many entries the log keeps although a snapshot holds them
- * @param truncationLagBytes the limit on the total size of those entries
- * @param maxPendingCalls how many requests may be in flight to one peer on one lane; more are refused at once
+ * @param maxEntryBytes the size of the largest log entry that may be proposed
+ * @param maxLogMemoryBytes the limit on the total size of the entries that are kept in memory until they are durable
+ *     and applied. Beyond this limit, proposals fail because the member is busy
+ * @param snapshotLogBytes a snapshot is saved whenever the log has grown by this many bytes
+ * @param snapshotEntries a snapshot is saved whenever the log has grown by this many entries, unless the byte limit is
+ *     reached first
+ * @param truncationLagEntries how many entries stay in the log although a snapshot already covers them
+ * @param truncationLagBytes the limit on the total size of the entries that stay in the log in this way
+ * @param maxPendingCalls how many requests may be in flight to one peer on one lane (a stream for one kind of traffic).
+ *     Further requests are refused at once
  */
 public record RaftLimits(
         int maxEntryBytes,

@@ -2,7 +2,7 @@ package io.lockstep.node.raft;
 
 import java.util.Set;
 
-/** The Raft configuration: the voters, and the learners, which only receive the log. */
+/** The Raft configuration. It consists of the voters, and of the learners, which receive the log but do not vote. */
 public record RaftMembers(Set<PeerAddress> voters, Set<PeerAddress> learners) {
     public RaftMembers {
         voters = Set.copyOf(voters);

@@ -1,6 +1,6 @@
 package io.lockstep.node.raft;
 
-/** Receives what the group measures, on the group's threads. Must not block. */
+/** Receives the Raft group's measurements. The methods are called on the group's threads, and must not block. */
 public interface RaftMetrics {
     RaftMetrics NONE = new RaftMetrics() {};
 

@@ -2,7 +2,10 @@ package io.lockstep.node.raft;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown if the group can't start. The one-line message says what is wrong, with values, and what to do. */
+/**
+ * Thrown if the Raft group can't start. The message is a single line that says what is wrong, gives the values
+ * involved, and tells the operator what to do.
+ */
 public final class RaftStartException extends Exception {
     private static final long serialVersionUID = 1L;
 

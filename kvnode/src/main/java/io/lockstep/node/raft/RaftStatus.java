@@ -3,12 +3,13 @@ package io.lockstep.node.raft;
 import com.alipay.sofa.jraft.core.State;
 
 /**
- * The state of the group. The fields are read one after the other, so they may reflect slightly different moments.
+ * This member's role, term and log positions. The fields are read one after the other, so they may reflect slightly
+ * different moments.
  *
- * @param leaderId the leader's member id, 0 when none is known
- * @param lastLogIndex the last entry of this member's log
- * @param committedIndex the last entry this member knows to be committed
- * @param appliedIndex the last entry in this member's state, configuration entries included
+ * @param leaderId the leader's member id, or 0 if no leader is known
+ * @param lastLogIndex the index of the last entry in this member's log
+ * @param committedIndex the index of the last entry that this member knows to be committed
+ * @param appliedIndex the index of the last entry that this member has applied, counting configuration entries too
  */
 public record RaftStatus(
         Role role, long term, long leaderId, long lastLogIndex, long committedIndex, long appliedIndex) {

@@ -5,8 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The replicated state, as the group sees it. Methods that name no thread are called by the apply thread only; an
- * exception from any of them stops the node.
+ * The interface through which the Raft group uses the replicated state.
+ *
+ * <p>Unless a method's comment names another thread, only the apply thread calls the method. If any of the apply
+ * thread's calls throws an exception, the node stops.
  */
 public interface StateMachine {
     /**

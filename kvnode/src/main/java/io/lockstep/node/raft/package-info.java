@@ -1,6 +1,7 @@
 /**
- * The types that Raft consensus shares with the other packages: its settings, members and callbacks. The subpackages do the work,
- * and they alone import JRaft. Other packages begin at raft.group.RaftGroup.
+ * The types that the Raft layer shares with other packages: its settings, its members and its callbacks. The
+ * subpackages implement the layer, and only they import the JRaft library. The entry point for other packages is
+ * {@code raft.group.RaftGroup}.
  */
 @NullMarked
 package io.lockstep.node.raft;
