@@ -18,7 +18,10 @@ final class ExpiryRateLimiter {
     /** A new leader expires no lease for this long, so that clients can renew after the time without a leader. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The least time between two graces. Otherwise no lease would expire while leadership moves every second. */
+    /**
+     * The minimum time between two such grace periods. Without it, no lease would ever expire if the leader changed
+     * every second.
+     */
     private static final long BETWEEN_GRACES_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private long term;
@@ -29,7 +32,10 @@ final class ExpiryRateLimiter {
     private boolean confirming;
     private int inFlight;
 
-    /** How many leases may be expired now; 0 unless this member leads, and 0 while that is being confirmed. */
+    /**
+     * Returns how many leases may be expired now. The result is 0 if this member is not the leader, and while it is
+     * confirming its leadership.
+     */
     int allowed(Leadership known, long nowNanos) {
         if (known.leaderId() == 0) {
             term = 0;

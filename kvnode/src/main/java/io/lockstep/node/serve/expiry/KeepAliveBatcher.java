@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * unknown, the client can safely retry it.
  */
 public final class KeepAliveBatcher {
-    /** Bounds the keep-alives that are in a batch or in flight, and those that wait for a place there. */
+    /** Limits the keep-alives that are in a batch or in flight, and those that are waiting to join a batch. */
     static final BudgetLimits LIMITS = new BudgetLimits(32_768, 65_536, Duration.ofSeconds(3));
 
     private final Budget budget;

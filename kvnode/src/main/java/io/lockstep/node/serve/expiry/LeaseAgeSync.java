@@ -33,16 +33,21 @@ import java.util.concurrent.TimeUnit;
 public final class LeaseAgeSync {
     public static final String KIND = "lease-ages";
 
-    /** Bounds an answer to about 250 kB. It has the leases that are due first. */
+    /** Limits a response to about 250 kB. The response contains the leases that are due to expire first. */
     static final int MAX_AGES = 10_000;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A slow follower asks again and again. This bounds its answers to about 25 kB a second. */
+    /**
+     * A slow follower asks for the ages repeatedly. This pause limits the responses to it to about 25 kB per second.
+     */
     private static final long PAUSE_PER_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** A link that loses large packets loses the answer, and with it the keep-alives behind it. So retries are rare. */
+    /**
+     * The pause after a lost response. A link that drops large packets loses the response, and also the keep-alives
+     * that are queued behind it, so retries must be rare.
+     */
     private static final long PAUSE_AFTER_LOSS_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final LeaseClock clock;
@@ -58,7 +63,10 @@ public final class LeaseAgeSync {
     /** Written by the clock thread, read by the event loops that answer. */
     private volatile long tickedNanos;
 
-    /** Until then only a new outage causes a question. Written by the thread that learns of a loss, read by the clock thread. */
+    /**
+     * Until this time, only a new outage triggers another request. Written by the thread that learns that a response
+     * was lost, and read by the clock thread.
+     */
     private volatile long nextRetryNanos;
 
     public LeaseAgeSync(LeaseClock clock, LeaseCluster cluster, Duration heartbeatInterval, long nowNanos) {
@@ -74,7 +82,10 @@ public final class LeaseAgeSync {
         return extender;
     }
 
-    /** Must run before {@link LeaseExpirer#onTick}, which would otherwise count a pause of this process. */
+    /**
+     * Must run before {@link LeaseExpirer#onTick}. Otherwise the expirer would count a pause of this process towards
+     * the ages of the leases.
+     */
     public void onTick(long nowNanos) {
         LogProgress progress = cluster.progress();
         long outageNanos = extender.onTick(progress, nowNanos);

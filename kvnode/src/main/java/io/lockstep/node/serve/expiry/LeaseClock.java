@@ -23,12 +23,12 @@ import org.slf4j.LoggerFactory;
 public final class LeaseClock implements LeaseListener {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseClock.class);
 
-    /** An outage that continues is reported tick by tick, in steps below this. */
+    /** An ongoing outage is reported on every clock tick, in increments that are smaller than this. */
     private static final long LONG_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /**
-     * With less heap for each lease, they fill two thirds of it, and the member stops. The smallest heap then has 2.1
-     * million, which 0.6.0 can't hold in its 448 MiB.
+     * The minimum heap size per lease. With less, the leases fill two thirds of the heap, and the member stops. At this
+     * limit, the smallest heap has 2.1 million leases, which is more than release 0.6.0 can keep in its 448 MiB.
      */
     private static final long MIN_HEAP_BYTES_PER_LEASE = 96;
 
@@ -69,7 +69,10 @@ public final class LeaseClock implements LeaseListener {
         }
     }
 
-    /** Forgets before it adds, so the heap never holds two tables. The disk is read outside the lock. */
+    /**
+     * Removes the obsolete leases before it adds the new ones, so that the heap never contains two complete lease
+     * tables. The disk is read without holding the lock.
+     */
     @Override
     public void loaded(Iterable<Lease> all) {
         if (leases() > 0) {
@@ -126,7 +129,10 @@ public final class LeaseClock implements LeaseListener {
         requireFits(deadlines.size());
     }
 
-    /** Returns whether a grace has let a holder renew its lease after the TTL, since the last call. */
+    /**
+     * Returns whether, since the last call, a holder has renewed an overdue lease that still existed only because of a
+     * grace period.
+     */
     synchronized boolean takeOverdueRenewed() {
         boolean renewed = overdueRenewed;
         overdueRenewed = false;

@@ -24,7 +24,7 @@ public interface LeaseCluster {
     /** How many other voters have answered this member in the last seconds. */
     int reachableVoters();
 
-    /** Whether a crowd of clients waits for handshakes or log-ins at this member. */
+    /** Whether many clients are queued for handshakes or log-ins at this member. */
     boolean hasWaitingCrowd(long nowNanos);
 
     /** Sends all other members a notice without a payload. It may be lost. */
@@ -42,7 +42,10 @@ public interface LeaseCluster {
     /** Returns the request for the leader, with what this member knows of the users. */
     RenewRequest renewRequest(List<KeepAlive> keepAlives);
 
-    /** Returns the keep-alives that this member's permissions forbid, if they are newer than the request's. */
+    /**
+     * Returns the keep-alives that the permissions on this member forbid. They are checked only if this member's
+     * permissions are newer than those that the sender of the request used.
+     */
     Set<KeepAlive> denied(RenewRequest request);
 
     /** The role and epoch of this site in this member's state. */

@@ -94,7 +94,10 @@ final class LeaseDeadlines {
         }
     }
 
-    /** Leaves no lease more than its TTL, after the clock was set back to before its grant or renewal. */
+    /**
+     * Ensures that no lease has more than its TTL left. This is needed after the lease clock was moved back to a time
+     * before a lease's grant or renewal.
+     */
     void capAtTtl(long nowNanos) {
         for (int slot = 0; slot < queue.size(); slot++) {
             if (nowNanos - queue.begunNanos(slot) < 0) {

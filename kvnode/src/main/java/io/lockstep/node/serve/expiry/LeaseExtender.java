@@ -20,7 +20,7 @@ public final class LeaseExtender {
     static final String COMMIT_PENDING = "lease-commit-pending";
     static final String CROWD_WAITS = "lease-crowd-waits";
 
-    /** Shorter outages are only counted: with very slow disks, each commit is one. */
+    /** Shorter outages are counted but not logged, because with very slow disks every commit is an outage. */
     private static final long MIN_LOGGED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final LeaseClock clock;
@@ -45,7 +45,7 @@ public final class LeaseExtender {
         this.crowdWaits = new RepeatedNotice(cluster, CROWD_WAITS, nowNanos);
     }
 
-    /** Returns the outage by which it has just extended the leases. */
+    /** Extends the leases by any new outage, and returns the length of that outage. */
     long onTick(LogProgress progress, long nowNanos) {
         long outageNanos = outages.observe(progress, commitPending.holdsElsewhere(nowNanos), nowNanos);
         commitPending.sendIf(outages.leadsWithoutProgress(nowNanos) && clock.leases() > 0, nowNanos);

@@ -40,7 +40,10 @@ final class OutageDetector {
     /** The start and the end of an outage are each seen up to one tick late. */
     private static final long TWO_TICKS_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Time for a holder to retry. It is below 2 s, the most by which a dead holder's lease may be late. */
+    /**
+     * The time that a holder gets to retry its renewal. It is less than 2 s, because the lease of a dead holder may
+     * expire at most 2 s late.
+     */
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     private final long toleranceWithoutLeaderNanos;
@@ -95,8 +98,9 @@ final class OutageDetector {
     }
 
     /**
-     * How long a lease may outlive its TTL now: 0, except during an outage, just after it, and while one may have begun.
-     * A holder that renews a second before the end would not outlast the tolerance. Graces do not add up.
+     * Returns how long a lease may currently outlive its TTL. The result is 0, except during an outage, just after an
+     * outage, and while an outage may have begun. Without this grace period, a holder that renews one second before the
+     * end of the TTL would lose its lease during the tolerance. Several grace periods do not add up.
      */
     long graceNanos(long nowNanos) {
         return nowNanos - graceUntilNanos < 0 || leadsWithoutProgress(nowNanos) ? GRACE_NANOS : 0;

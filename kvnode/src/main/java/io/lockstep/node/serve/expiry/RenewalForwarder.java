@@ -45,7 +45,7 @@ public final class RenewalForwarder {
     /** How many batches may wait for their results. Further ones are refused with {@code TOO_MANY_REQUESTS}. */
     static final int MAX_OPEN = 256;
 
-    /** In place of a TTL: the user has lost the permission for this lease. */
+    /** Returned instead of a TTL if the user no longer has permission for the lease. */
     static final long DENIED = -1;
 
     private static final Set<KvError> TRANSIENT = Set.of(
@@ -139,7 +139,10 @@ public final class RenewalForwarder {
         }
     }
 
-    /** One batch of leases. Any attempt may complete it, but only the latest may fail it. */
+    /**
+     * The renewal of one batch of leases. Any attempt may complete it successfully, but only the latest attempt may
+     * fail it.
+     */
     private final class Renewal {
         private final List<KeepAlive> leases;
         private final long deadlineNanos;

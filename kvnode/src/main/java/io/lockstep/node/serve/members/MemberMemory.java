@@ -9,7 +9,7 @@ import java.util.Optional;
 public record MemberMemory(long heapBytes, long limitBytes) {
     private static final int ENCODED_BYTES = 2 * Long.BYTES;
 
-    /** Ignores what follows the known sizes, so that a later release can report more. */
+    /** Decodes a report. Any bytes after the known sizes are ignored, so that a later release can report more. */
     static Optional<MemberMemory> decode(ByteString message) {
         ByteBuffer sizes = message.asReadOnlyByteBuffer();
         return sizes.remaining() < ENCODED_BYTES

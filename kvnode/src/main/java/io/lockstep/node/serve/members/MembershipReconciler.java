@@ -57,7 +57,7 @@ public final class MembershipReconciler implements AutoCloseable {
         /** Whether the member has all entries but the last few. */
         boolean caughtUp(long memberId);
 
-        /** Whether the member has acknowledged nothing and is not being sent a snapshot. */
+        /** Whether the member has acknowledged no log entry and is not being sent a snapshot. */
         boolean hasNothing(long memberId);
 
         CompletableFuture<?> offerSnapshot();

@@ -45,7 +45,10 @@ public final class PeerUrlPublisher {
         this.cluster = cluster;
     }
 
-    /** Repeats until the list is complete, or the clock stops. Call it once this member has caught up. */
+    /**
+     * Publishes the URLs, and retries until the member list is complete or the clock's executor stops. Call this once
+     * this member has caught up.
+     */
     public void publish(Proposer proposer, ScheduledExecutorService clock) {
         ClusterFeatureLevel now = cluster.get();
         now.members().stream()
@@ -79,7 +82,7 @@ public final class PeerUrlPublisher {
                 });
     }
 
-    /** Returns the URLs that the member should have; empty if it has them. */
+    /** Returns the URLs that the member should have in the list, or empty if the list needs no change. */
     Optional<List<String>> completed(MemberRecord listed) {
         List<String> own = config.ports().peerUrlsOf(config.advertisePeerUrl()).stream()
                 .map(HostPort::url)

@@ -29,7 +29,7 @@ public final class AccessChangeLog {
 
     private AccessChangeLog() {}
 
-    /** Returns the words for a command; null unless it changes users, roles, members or sites. */
+    /** Returns the description of a command, or null if the command does not change users, roles, members or sites. */
     public static @Nullable String describe(CommandOrBuilder command) {
         Optional<String> details = CommandDescription.ofAccessChange(command);
         if (details.isEmpty()) {
@@ -41,7 +41,10 @@ public final class AccessChangeLog {
                 : text.substring(0, MAX_CHANGE_CHARS) + "... (" + text.length() + " characters)";
     }
 
-    /** Proposes a client's change. It is logged before that too, since the process may die before it knows the outcome. */
+    /**
+     * Proposes a client's change and logs its outcome. The change is also logged before it is proposed, because the
+     * process may die before it learns the outcome.
+     */
     public static CompletableFuture<CommandResult> byClient(
             String caller, String change, Supplier<CompletableFuture<CommandResult>> propose) {
         LOG.info("change requested by {}: {}", caller, change);
@@ -54,7 +57,10 @@ public final class AccessChangeLog {
         return logOutcome(caller, change, result, true);
     }
 
-    /** Proposes any command of the cluster. It retries by itself, so attempts without effect are not logged. */
+    /**
+     * Proposes a command that the cluster itself has issued. The cluster retries such commands automatically, so
+     * attempts that had no effect are not logged.
+     */
     public static CompletableFuture<CommandResult> byCluster(
             CommandOrBuilder command, Supplier<CompletableFuture<CommandResult>> propose) {
         String change = command.getSetSite().hasBegin() ? null : describe(command);

@@ -42,7 +42,10 @@ public final class AckAllTracker implements AutoCloseable {
         CompletableFuture<Long> ask(long memberId, long index, Duration wait);
     }
 
-    /** Bounds the cost of a member's answer, which is compared with every waiting write. */
+    /**
+     * Limits the waiting writes, and thus the cost of processing a member's response, which is compared with every
+     * waiting write.
+     */
     static final int MAX_WAITING = 10_000;
 
     /** Bounds the memory held by the responses of waiting writes. */

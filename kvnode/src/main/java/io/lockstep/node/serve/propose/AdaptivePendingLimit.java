@@ -23,7 +23,11 @@ final class AdaptivePendingLimit {
     static final long TARGET_NANOS = 1_000_000_000;
     static final long WINDOW_NANOS = 100_000_000;
 
-    /** The lowest limit rises by {@link #MIN} for each such part of the delay, in step with an idle {@link SendWindow}. */
+    /**
+     * The lowest allowed limit rises by {@link #MIN} for each multiple of this time in the log's delay, in step with
+     * the size of an idle {@link SendWindow}. For example, with a delay of 400 ms the limit never falls below 3 * 64 =
+     * 192.
+     */
     private static final long DELAY_PER_MIN_NANOS = 200_000_000;
 
     private final int max;
@@ -70,7 +74,7 @@ final class AdaptivePendingLimit {
     }
 
     /**
-     * @param delayed how many calls have met the limit since the start
+     * @param delayed how many calls have had to wait for admission since the node started
      * @param delayNanos how long a call may take without any overload
      */
     void onTick(Results results, long delayed, long delayNanos, long nowNanos) {

@@ -18,12 +18,18 @@ final class BaseRoundTime {
     /** A round may be this much longer merely because the CPUs are busy. */
     private static final long NOISE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Longer rounds are a stall or a huge entry, and must not widen the limits any further. */
+    /**
+     * The highest estimate. A longer round is caused by a stall or a huge entry, and must not raise the limits any
+     * further.
+     */
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long MIN_PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** A probe leaves the log idle for about one base round, so this many pass between two probes. */
+    /**
+     * The minimum number of base rounds between two probes. Probes must be rare, because each leaves the log idle for
+     * about one base round.
+     */
     private static final int ROUNDS_PER_PROBE = 20;
 
     private enum State {

@@ -26,10 +26,13 @@ import org.jspecify.annotations.Nullable;
  * different event loops.
  */
 final class ForwardOutcomeTable {
-    /** Several times as many as a follower has in flight. */
+    /** How many requests are stored per follower. This is several times as many as a follower has in flight. */
     static final int MAX_REQUESTS = 512;
 
-    /** Each start of a follower counts. The requests of further ones are admitted, and their outcomes are unknown. */
+    /**
+     * How many senders are tracked. A follower counts as a new sender each time that it starts. Requests from further
+     * senders are admitted, but their outcomes are reported as unknown.
+     */
     static final int MAX_SENDERS = 64;
 
     private record Sender(long memberId, long bootId) {}
@@ -46,7 +49,10 @@ final class ForwardOutcomeTable {
         return answers == null ? key.term == term : decide(answers, key, answer) == answer;
     }
 
-    /** Returns the answer to a request, which is cancelled if it has not arrived. Only the leader of its term may call. */
+    /**
+     * Returns the response to a request. If the request has not arrived yet, it is cancelled. Only the leader of the
+     * request's term may call this.
+     */
     synchronized CompletableFuture<ByteString> outcome(Key key) {
         var answers = answersOf(key);
         return answers == null

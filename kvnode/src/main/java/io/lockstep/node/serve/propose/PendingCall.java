@@ -51,7 +51,10 @@ final class PendingCall extends Proposal {
     /** Set before the call is passed to the sender. */
     boolean renewsLeases;
 
-    /** By how much long commands have postponed the deadline. Used only by the clock thread. */
+    /**
+     * How far the deadline has been postponed because this node was applying long-running commands. Used only by the
+     * clock thread.
+     */
     long extensionNanos;
 
     /**
@@ -204,7 +207,10 @@ final class PendingCall extends Proposal {
         return (now instanceof Attempt || now instanceof Accepted) && state.compareAndSet(now, Phase.ABANDONED);
     }
 
-    /** Ends the call without a result: as failed if the command is in the queue, else as unknown. */
+    /**
+     * Ends the call without a result. The call fails definitely if the command is still in the queue. Otherwise its
+     * outcome is unknown.
+     */
     void end(KvError ifQueued, KvError ifSent) {
         boolean unsent = state.compareAndSet(Phase.QUEUED, Phase.REFUSED) || state() == Phase.REFUSED;
         result.completeExceptionally(unsent ? new KvException.Failed(ifQueued) : new KvException.Unknown(ifSent));

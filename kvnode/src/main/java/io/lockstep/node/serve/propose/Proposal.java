@@ -25,7 +25,10 @@ abstract sealed class Proposal permits PendingCall, ForwardedCommands {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** Whether the proposal overtakes the queue. Renewals do, because a lease must outlast a backlog of writes. */
+    /**
+     * Whether the proposal goes to the front of the queue. Lease renewals do, because a backlog of writes must not make
+     * a lease expire.
+     */
     boolean isUrgent() {
         return false;
     }

@@ -294,7 +294,10 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    /** Drops each answer once it has run, because its memory then counts as free. */
+    /**
+     * Runs the tasks that deliver the results. Each task is dropped as soon as it has run, because the memory of its
+     * result is counted as free from then on.
+     */
     private static void drain(Queue<Runnable> answers) {
         while (!answers.isEmpty()) {
             answers.remove().run();
@@ -384,7 +387,10 @@ public final class Proposer implements AutoCloseable {
         totals[total.ordinal()].increment();
     }
 
-    /** Ends every open call: as failed if its command is in the queue, as unknown if it was sent. */
+    /**
+     * Ends every open call. A call fails definitely if its command is still in the queue, and has an unknown outcome if
+     * its command was sent.
+     */
     @Override
     public void close() {
         closed = true;

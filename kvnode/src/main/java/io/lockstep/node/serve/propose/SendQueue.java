@@ -180,7 +180,7 @@ final class SendQueue {
                 && nowNanos - oldest.arrivedNanos > limits.maxQueueWait().toNanos() / 10;
     }
 
-    /** Returns the first proposal that has overtaken no other. */
+    /** Returns the oldest proposal, skipping the urgent ones that were put at the front of the queue. */
     private @Nullable Proposal oldest() {
         for (Proposal proposal : queue) {
             if (!proposal.isUrgent()) {

@@ -47,7 +47,10 @@ final class SendWindow {
     /** How long entries in flight may wait behind each other: a fifth of the default election timeout. */
     private static final long QUEUEING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The window is at most this multiple of what was in flight, because a thin link may pass a short burst quickly. */
+    /**
+     * The window is at most this multiple of the bytes that were in flight, because even a low-bandwidth link may
+     * deliver a short burst quickly.
+     */
     private static final int MAX_GROWTH = 8;
 
     /** A probe is small, so that it measures the delay and not the bandwidth. */
@@ -96,7 +99,9 @@ final class SendWindow {
         return allowed > MIN_ENTRIES ? 0 : bytes / 2;
     }
 
-    /** Like {@link #opensFrom}, but only an entry of 64 KiB or more follows one that is in flight. */
+    /**
+     * Like {@link #opensFrom}, but while an entry is in flight, another entry is sent only if it has at least 64 KiB.
+     */
     long opensFromIfShortOfCpu() {
         return Math.max(opensFrom(), entries == 0 ? 0 : MIN_BYTES / 4);
     }

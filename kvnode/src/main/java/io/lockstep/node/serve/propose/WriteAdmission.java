@@ -35,10 +35,13 @@ import org.jspecify.annotations.Nullable;
 final class WriteAdmission {
     static final int RESERVED = 256;
 
-    /** A write counts once for each part of this size. */
+    /** A large write counts as one write for every this many bytes. */
     private static final int UNIT_BYTES = 4 << 10;
 
-    /** Even the lowest limit admits this much. With less, a slow link would refuse writes that it can commit in time. */
+    /**
+     * Even the lowest limit admits this many bytes. With fewer, a node on a slow link would refuse writes that it could
+     * commit in time.
+     */
     private static final int MIN_BYTES = 4 << 20;
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(4);
@@ -106,8 +109,9 @@ final class WriteAdmission {
     }
 
     /**
-     * The unit grows under a low limit. It shrinks under a high one, which bounds the memory of admitted writes. No write
-     * takes more than a quarter of the limit, so large and small ones never exclude each other.
+     * Returns how many writes a command of this size counts as. The number of bytes per counted write grows when the
+     * limit is low. It shrinks when the limit is high, which bounds the memory of the admitted writes. No write counts
+     * as more than a quarter of the limit, so large and small writes never lock each other out.
      */
     long weight(int bytes) {
         int limit = load.limit;
@@ -115,7 +119,11 @@ final class WriteAdmission {
         return Math.max(1, Math.min((bytes + unit - 1) / unit, limit / 4));
     }
 
-    /** Clients unlock, resign and leave a queue by deleting a key. They must log in before they can renew a lease. */
+    /**
+     * Returns whether the command may use the reserve. The deletion of a single key may, because that is how clients
+     * release a lock, resign from an election and leave a queue. A log-in may, because clients must log in before they
+     * can renew a lease. The revocation of a lease may use the reserve too.
+     */
     private static boolean mayUseReserve(CommandOrBuilder command) {
         if (command.hasBatch()) {
             return command.getBatch().getWritesList().stream().allMatch(write -> mayUseReserve(write.getCommand()));
@@ -139,7 +147,7 @@ final class WriteAdmission {
                 && only.getRequestDeleteRange().getRangeEnd().isEmpty();
     }
 
-    /** How many of the clients' writes have met a full budget since the start. */
+    /** How many client writes have found their budget exhausted since the node started. */
     long delayed() {
         return delayed.sum();
     }

@@ -153,8 +153,9 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
     }
 
     /**
-     * Reports whether rounds wait for CPU time. They then don't overlap. They also get more time, because a member that abandons
-     * each round just before its answer serves no read at all.
+     * Reports whether rounds are being delayed by a shortage of CPU time. If so, rounds do not overlap. Their timeout
+     * is also extended, because a member that abandoned every round just before the response arrived would serve no
+     * reads at all.
      */
     public void onCpuPressure(boolean isShort, long extensionNanos) {
         synchronized (rounds) {

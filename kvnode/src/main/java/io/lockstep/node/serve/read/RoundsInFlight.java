@@ -20,7 +20,10 @@ import java.util.stream.Stream;
  * <p>Timing affects only when a round starts. The correctness of a read never depends on it.
  */
 final class RoundsInFlight {
-    /** Busy CPUs make a round this long now and then, but rarely {@link #LONG_IN_A_ROW} times. */
+    /**
+     * A round counts as slow from this duration on. Busy CPUs occasionally make a round this slow, but rarely
+     * {@link #LONG_IN_A_ROW} times in a row.
+     */
     private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     static final int LONG_IN_A_ROW = 8;
@@ -38,7 +41,10 @@ final class RoundsInFlight {
     private long spacingNanos;
     private boolean isShortOfCpu;
 
-    /** More rounds would only lengthen those that wait for CPU time. */
+    /**
+     * Rounds do not overlap while CPU time is short, because additional rounds would only slow down those that are
+     * waiting for the CPU.
+     */
     void setShortOfCpu(boolean isShort) {
         isShortOfCpu = isShort;
     }

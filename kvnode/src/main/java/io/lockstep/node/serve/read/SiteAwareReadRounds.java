@@ -42,7 +42,10 @@ final class SiteAwareReadRounds extends ReadRounds {
 
     /** The parts of rounds that the source has not answered, oldest first, with the times of their questions. */
     private final Map<ReadRound, Long> atSource = new LinkedHashMap<>();
-    /** Decides how long reads wait for the source, which counts as lost from the first unanswered question. */
+    /**
+     * Decides how long reads wait for the source. The source is considered unreachable as soon as one query to it goes
+     * unanswered.
+     */
     private LeaderPatience sourceWait;
 
     private Role role = Role.LEADS;

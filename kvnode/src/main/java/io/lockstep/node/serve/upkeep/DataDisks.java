@@ -64,7 +64,10 @@ public final class DataDisks {
         return first.freeBytes() > second.freeBytes() ? first : second;
     }
 
-    /** Whether a snapshot fits now. It may use the space that otherwise stays free, since it frees the log's. */
+    /**
+     * Whether there is enough space for a snapshot now. A snapshot may use the space that is otherwise kept free,
+     * because it allows the log to be truncated.
+     */
     public boolean hasSpaceForSnapshot() {
         StateSizes now = sizes.get();
         return FreeSpace.fits(state, now.memoryBytes()) && (!areSeparate || FreeSpace.fits(raft, now.totalBytes()));

@@ -24,7 +24,10 @@ public final class EarlySnapshotTrigger {
 
     private static final long SPARE_LOG_BYTES = 8 << 20;
 
-    /** A long log triggers a snapshot at most this often, so that a heavy load gets hardly more snapshots. */
+    /**
+     * A long log triggers a snapshot at most this often, so that this class adds hardly any snapshots under a heavy
+     * load.
+     */
     private static final long LOG_NANOS = TimeUnit.HOURS.toNanos(1);
 
     public record Size(long files, long bytes) {}

@@ -31,7 +31,10 @@ public final class SpaceGuard {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A burst is measured sooner, before it fills a small disk or outruns {@link DeadSpaceReclaimer}. */
+    /**
+     * A measurement starts early once the admitted writes exceed 1/64 of the quota or of the free space. Otherwise a
+     * burst could fill a small disk, or grow the state faster than {@link DeadSpaceReclaimer} can react.
+     */
     private static final int LOOKS_PER_LIMIT = 64;
 
     /**

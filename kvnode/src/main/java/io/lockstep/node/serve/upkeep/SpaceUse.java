@@ -11,15 +11,15 @@ import io.lockstep.proto.text.ByteSize;
  */
 public record SpaceUse(StateSizes sizes, long quotaBytes, DiskSpace disk, long revision) {
     /**
-     * From this usage on, there is a warning if history is at least a fifth of the state and no local retention
-     * compacts it.
+     * At this usage or above, a warning is given if history makes up at least a fifth of the state and no retention
+     * setting on this member compacts it.
      */
     static final int EARLY_PERCENT = 50;
 
     /** From this usage on, there is always a warning, as in docs/alert-rules.yaml. */
     private static final int LATE_PERCENT = 80;
 
-    /** A state below this part of the used space is not what fills its disk. */
+    /** If the state takes less than a tenth of the used space, other files are considered to be what fills the disk. */
     private static final int SMALL_PART = 10;
 
     /** How this member's history is compacted. */

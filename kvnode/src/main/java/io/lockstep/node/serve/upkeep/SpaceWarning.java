@@ -20,8 +20,8 @@ public final class SpaceWarning {
     private static final long REPEAT_NANOS = TimeUnit.DAYS.toNanos(1);
 
     /**
-     * After writes, a measurement expires this soon, because a deletion turns data into history without changing any
-     * size.
+     * If there have been writes, a measurement is outdated after this time, because a deletion turns live data into
+     * history without changing any of the sizes.
      */
     private static final long MEASURE_NANOS = TimeUnit.MINUTES.toNanos(1);
 

@@ -77,7 +77,11 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
             return asked.isOverwhelmed(watcher) ? Math.max(asked.from + 1, compactRevision) : compactRevision;
         }
 
-        /** Tells a reader of the history, who asks for stamps, that nothing is compacted. Others get no reason, as in etcd. */
+        /**
+         * Returns the reason for cancelling the watcher. A client that asks for stamps (the author and time of each
+         * change) is reading the history, so it is informed that the revision is too large and not compacted. Other
+         * clients get no reason, as in etcd.
+         */
         String reasonFor(Watcher watcher) {
             return watcher.stamps && asked.isOverwhelmed(watcher) ? KvError.REVISION_TOO_LARGE.text() : "";
         }

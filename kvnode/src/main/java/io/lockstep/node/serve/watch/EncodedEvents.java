@@ -23,7 +23,10 @@ public final class EncodedEvents {
         return revision;
     }
 
-    /** Returns a serialised response with only the events. Appended to another one, it adds them to that. */
+    /**
+     * Returns a serialized response that contains only the events. Appending these bytes to another serialized response
+     * adds the events to that response.
+     */
     public byte[] protobuf() {
         return protobuf;
     }

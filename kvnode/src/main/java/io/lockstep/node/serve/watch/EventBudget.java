@@ -160,7 +160,10 @@ final class EventBudget {
         return waiting.containsKey(stream);
     }
 
-    /** Releases what has been sent, if enough was acquired meanwhile to justify a visit to each holder. */
+    /**
+     * Releases the memory of responses that have been sent. This requires a scan of all streams with unsent responses,
+     * so it is done only if enough memory has been acquired since the last scan.
+     */
     void reclaimIfDue() {
         if (bytesSinceReclaim > poolBytes / 8) {
             reclaim();
@@ -190,7 +193,10 @@ final class EventBudget {
         return resumed;
     }
 
-    /** Resets stalled streams until a quarter of the pool is free, and none blocks another of its own connection. */
+    /**
+     * Resets stalled streams until a quarter of the pool is free, and until no stalled stream blocks another stream of
+     * the same connection.
+     */
     private void resetStalled(Pool pool) {
         Set<Object> starved = starvedConnections(pool);
         if (starved.isEmpty()) {

@@ -23,7 +23,10 @@ public interface WatchResponseSink {
         return null;
     }
 
-    /** Returns a constant that is equal for the streams of one connection. They have one share of the memory. */
+    /**
+     * Returns a key that is equal for all streams of one connection. Those streams have a single, common share of the
+     * memory.
+     */
     default Object connection() {
         return this;
     }

@@ -77,9 +77,10 @@ final class Watcher {
     }
 
     /**
-     * Whether each revision gets a response of its own. etcd merges revisions only for a watcher that catches up, so its
-     * programs may read only the first event of a response. Falling behind later does not count, since our queues are
-     * shorter than those of etcd.
+     * Whether each revision gets a separate response. etcd combines revisions in one response only for a watcher that
+     * is catching up, so programs written for etcd may read only the first event of a response. A watcher that has
+     * caught up once keeps getting separate responses even if it falls behind later, because Lockstep's queues are
+     * shorter than etcd's.
      */
     boolean getsResponsePerRevision() {
         return hasCaughtUp && !standby;
