@@ -197,8 +197,8 @@ final class Applier {
     }
 
     /**
-     * Notifies the listener. The order matters: the result of a log-in needs the token from its auth event, and so does
-     * a call that has waited for this view.
+     * Notifies the listener. The authentication events must be reported first, because they provide the token that the
+     * result of a log-in needs. A call that has been waiting for this view needs that token too.
      */
     private void report(AppliedChanges changes, long writeNanos) {
         ApplyListener listener = dependencies.listener();

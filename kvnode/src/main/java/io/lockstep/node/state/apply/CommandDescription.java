@@ -93,7 +93,7 @@ public final class CommandDescription {
                 });
     }
 
-    /** Writes a range as {@code kv del} takes it. */
+    /** Formats a range in the syntax that {@code kv del} accepts. */
     public static String range(ByteString key, ByteString end) {
         return key.equals(NUL) && end.equals(NUL) ? "'' --prefix" : permittedRange(key, end);
     }
@@ -213,7 +213,7 @@ public final class CommandDescription {
         return ShellQuoting.of(name);
     }
 
-    /** Quotes a word that would pass for one of the options that can stand in its place. */
+    /** Quotes a word that could be mistaken for one of the options that may appear in the same position. */
     private static String notAnOption(String word) {
         return word.matches("--(prefix|from-key|no-password)") ? "'" + word + "'" : word;
     }

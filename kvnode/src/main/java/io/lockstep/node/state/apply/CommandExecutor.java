@@ -154,8 +154,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Derives the term id from the term's first command, whose origin has the proposer's random boot id. A separate
-     * command for the term id would not do, because a write could overtake it.
+     * Derives the term id from the first command of the term, whose origin contains the proposer's random boot id. The
+     * term id cannot be set by a separate command, because a write could enter the log before that command.
      */
     private void beginTermId(Origin first) {
         long mark = 1
@@ -215,7 +215,7 @@ final class CommandExecutor {
         return null;
     }
 
-    /** How much the command that was just executed has changed. All members count the same. */
+    /** The size of the changes of the command that was just executed. All members compute the same size. */
     long changedBytes() {
         return changedBytes;
     }

@@ -54,7 +54,10 @@ final class FallbackCheckpoint implements SpillGuard {
         this.directory = directory;
     }
 
-    /** On a nearly full disk, the batch stays in a heap that can hold it. A smaller member waits for space if it must. */
+    /**
+     * Prepares to write a batch in pieces. If the disk is nearly full and the heap is large enough for the whole batch,
+     * it returns false, and the batch stays in memory. A member with a smaller heap waits for disk space if necessary.
+     */
     @Override
     public boolean begin() {
         if (MemoryPlan.ofThisProcess().heapBytes() >= MemoryPlan.FULL.heapBytes() && !fits(SPILL_BYTES)) {
@@ -65,7 +68,10 @@ final class FallbackCheckpoint implements SpillGuard {
         return true;
     }
 
-    /** Waits, because a failed flush stops the node. The space is for the piece, its keys, and the rest of the batch. */
+    /**
+     * Waits until there is enough disk space, because a failed flush would stop the node. The space must suffice for
+     * the piece, its keys, and the rest of the batch.
+     */
     @Override
     public void beforePiece(long bytes) {
         if (fits(3 * bytes)) {
@@ -108,7 +114,10 @@ final class FallbackCheckpoint implements SpillGuard {
         checkpoint = null;
     }
 
-    /** Runs the work unless the database holds a part of a batch, and returns whether it did. Any thread. */
+    /**
+     * Runs the work unless a batch is only partly written to the database. Returns whether the work was run. Any thread
+     * may call this.
+     */
     synchronized boolean ifWhole(Runnable work) {
         if (checkpoint == null) {
             work.run();

@@ -27,7 +27,7 @@ public final class FeatureLevel {
     /** The level from which history says who made each change and when, and the log can be archived. */
     public static final int STAMPS = 4;
 
-    /** The level from which a full deduplication table evicts from the user who holds most. */
+    /** The level from which a full deduplication table evicts entries of the user who has the largest share of it. */
     public static final int WRITER_SHARES = 5;
 
     /** The level from which a member can change its peer address, and have several. */

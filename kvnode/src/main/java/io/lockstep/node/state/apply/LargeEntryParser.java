@@ -65,7 +65,7 @@ final class LargeEntryParser {
         return message.mergeUnknownFields(events.build()).build();
     }
 
-    /** Passes a field, and returns its content if it has a length. */
+    /** Skips over a field, and returns its content if the field is length-delimited. */
     private static ByteString readContent(CodedInputStream in, int tag, ByteString encoded) throws IOException {
         if (WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
             in.skipField(tag);

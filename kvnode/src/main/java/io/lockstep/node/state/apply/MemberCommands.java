@@ -134,7 +134,10 @@ final class MemberCommands {
         return list();
     }
 
-    /** Nobody awaits TLS any more once no member has an https URL, as after an update that was taken back. */
+    /**
+     * Clears the {@code awaits_tls} flag of all members once no member has an https URL. This happens if the update
+     * that began the change to TLS is reverted.
+     */
     private void endUndoneChangeToTls() {
         List<MemberRecord> members = StateMetadataRows.members(batch);
         if (members.stream().allMatch(member -> isPlain(member.getPeerUrlsList()))) {
@@ -148,7 +151,11 @@ final class MemberCommands {
         return urls.stream().noneMatch(url -> url.startsWith("https:"));
     }
 
-    /** A member that has not started is named by its first address, unless that still names a member that has moved away from there. */
+    /**
+     * Stores a member that has not started yet. Raft identifies such a member by its first address. If that address
+     * still identifies another member, which has since moved to a different address, the new member gets a generated
+     * name instead.
+     */
     private MemberList storeUnstarted(MemberRecord.Builder member) {
         String address = MembershipQuorumChecks.raftAddress(member.clearRaftAddress());
         if (StateMetadataRows.members(batch).stream()

@@ -20,7 +20,8 @@ final class MemtableFlushPolicy {
     private static final double MIN_SHARE = 0.7;
 
     /**
-     * A replay counts as slow from this fraction of the limits on, or if its commands first took this long to apply.
+     * A replay is considered slow if the unflushed writes reach this fraction of the limits, or if they originally took
+     * {@code SLOW_REPLAY_NANOS} to apply.
      */
     private static final double SLOW_REPLAY_SHARE = 0.125;
 

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
  * prediction costs time, but does not affect the results.
  */
 final class PrefetchKeys {
-    /** Their rows must fit into the row cache together. A row has up to 32 KiB, but most are far smaller. */
+    /**
+     * The rows of all prefetched keys must fit into the row cache together. A row takes up to 32 KiB, but most rows are
+     * far smaller.
+     */
     private static final int MAX_KEYS = 2_048;
 
     private PrefetchKeys() {}
@@ -44,7 +47,10 @@ final class PrefetchKeys {
         return deletion.getRangeEnd().isEmpty() ? Stream.of(deletion.getKey()) : Stream.empty();
     }
 
-    /** Most transactions succeed, and the other branch usually reads a key that was compared. */
+    /**
+     * Returns the compared keys and the keys of the success branch. The failure branch is skipped, because most
+     * transactions succeed, and that branch usually reads a key that was compared.
+     */
     private static Stream<ByteString> of(TxnRequest txn) {
         return Stream.concat(
                 txn.getCompareList().stream().map(compare -> compare.getKey()),

@@ -144,7 +144,10 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
-    /** Ends the replay at a start, and calls {@link #handOver}. Replayed log-ins don't count: they may have expired. */
+    /**
+     * Ends the replay of the log at startup, and calls {@link #handOver}. The tokens of replayed log-ins are revoked,
+     * because they may have expired.
+     */
     @ApplyThread
     public void endOfReplay() {
         endOfBatch();

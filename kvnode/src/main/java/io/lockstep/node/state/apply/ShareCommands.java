@@ -47,7 +47,10 @@ final class ShareCommands implements VisibleKeyWriter {
         return table;
     }
 
-    /** Whether the command may drop the rows of a prefix. Rows that the same batch has written would survive that. */
+    /**
+     * Whether the command may delete all rows of a shared prefix. Such a command needs its own batch, because rows that
+     * were written earlier in the same batch would survive the deletion.
+     */
     static boolean mayDropRows(Command command) {
         return command.hasChangeShare()
                 || command.getSetSite().hasFollow()

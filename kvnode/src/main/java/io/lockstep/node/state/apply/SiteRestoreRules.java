@@ -37,10 +37,13 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
     }
 
     /**
-     * Returns the revision at which a recovery or a promotion continues: the time in microseconds, plus
-     * {@link #REVISIONS_PER_EPOCH} for each epoch. If that is less than {@code margin} above the current revision, or
-     * absurdly high, a clock is or was wrong. Then it skips only the margin, plus an offset derived from the time, so
-     * that two such skips end at different revisions.
+     * Returns the revision at which a site continues after a recovery or a promotion. This is normally the current time
+     * in microseconds, plus {@link #REVISIONS_PER_EPOCH} for each epoch. For example, in epoch 2 and at the time
+     * 1,800,000,000,000,000, the site continues at revision 1,800,002,000,000,000.
+     *
+     * <p>If that number is less than {@code margin} above the current revision, or is implausibly high, then a clock is
+     * or was wrong. In that case the site skips only {@code margin} revisions, plus an offset that is derived from the
+     * time. The offset makes two such skips end at different revisions.
      */
     public static long startAbove(long revision, long margin, long epoch, long nowMicros) {
         long byClock = nowMicros + epoch * REVISIONS_PER_EPOCH;

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 @ApplyThread
 final class StandbyLeaseMirror {
     /**
-     * The TTL of a lease for which the source reported none. No lease expires until this site leads, and then a live
-     * client renews its lease.
+     * The TTL that is used if the source reported none for a lease. The exact value matters little: no lease expires
+     * until this site becomes the leading site, and a live client then renews its lease.
      */
     private static final long UNKNOWN_TTL_SECONDS = 60;
 

@@ -88,7 +88,10 @@ final class StateHousekeeping implements AutoCloseable {
         }
     }
 
-    /** On a full disk the flush stays due. The log has the writes meanwhile. */
+    /**
+     * Flushes unless the disk is full. On a full disk the flush remains due, and the Raft log keeps the writes durable
+     * in the meantime.
+     */
     void flushIfSpace() {
         OpenStateDatabase state = views.state();
         state.use(() -> {

@@ -174,7 +174,10 @@ public final class StateRestorer {
         }
     }
 
-    /** The alarms name members that the new cluster does not have. A full disk raises its alarm again. */
+    /**
+     * Clears the alarms, because they refer to members that the new cluster does not have. If a disk is still full, its
+     * member raises the alarm again.
+     */
     private static void clearAlarms(Database database, ApplyBatch batch) {
         for (AlarmMember alarm : StateMetadataRows.alarms(database)) {
             LOG.warn("the alarm {} of member {} is cleared", alarm.getAlarm(), Long.toHexString(alarm.getMemberID()));
