@@ -19,8 +19,9 @@ public interface LeadershipListener {
     default void onMembersChanged() {}
 
     /**
-     * This member has stalled or recovered. {@code RaftGroup.leadership} may have changed with that, because a member
-     * that abstains knows no leader. Called by the watchdog.
+     * Called by the watchdog thread when this member has stalled or recovered. The result of
+     * {@code RaftGroup.leadership} may have changed at the same time, because a stalled member that abstains from
+     * leading and from elections reports that there is no leader.
      *
      * @param trouble why this member can't do its work; empty if it can
      */

@@ -30,7 +30,10 @@ public interface PeerMessenger {
     @Nullable
     Executor currentEventLoop();
 
-    /** Whether a call failed because the member answered that it has no handler for it, as an older release does. */
+    /**
+     * Whether a call failed because the other member has no handler for that kind of call, for example because it runs
+     * an older release.
+     */
     static boolean lacksHandler(@Nullable Throwable failure) {
         return failure instanceof KvException.Failed failed && failed.error() == KvError.STOPPED;
     }

@@ -24,7 +24,10 @@ public final class RaftStartException extends Exception {
         this.isFinal = isFinal;
     }
 
-    /** A refusal that lasts until an operator acts, so that a service manager must not retry the start. */
+    /**
+     * Creates an exception for a problem that persists until an operator acts. A service manager must not retry the
+     * start.
+     */
     public static RaftStartException permanent(String message) {
         return new RaftStartException(message, null, true);
     }

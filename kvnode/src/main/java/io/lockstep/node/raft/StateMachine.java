@@ -40,7 +40,8 @@ public interface StateMachine {
     default void verify(Path checkpoint) throws IOException {}
 
     /**
-     * Verifies the state itself in the same way. Damage makes {@link #isDamaged} true. One background thread at a time.
+     * Verifies the live state in the same way as a checkpoint. If it finds damage, {@link #isDamaged} becomes true.
+     * Only one background thread at a time may call this.
      */
     default void verify() throws IOException {}
 

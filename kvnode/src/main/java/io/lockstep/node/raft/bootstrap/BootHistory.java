@@ -35,7 +35,10 @@ import java.util.stream.Stream;
  * @param starts the term and the index that were on disk at each of the latest boots, oldest first
  */
 public record BootHistory(List<Progress> starts) {
-    /** The number of boots kept. If a peer remembers an older boot than these, its report proves nothing. */
+    /**
+     * The number of boots that are kept. If a peer remembers a boot that is older than all of them, its report can't be
+     * checked.
+     */
     static final int MAX_BOOTS = 100;
 
     /** Returns this history with one more boot. */
@@ -91,9 +94,10 @@ public record BootHistory(List<Progress> starts) {
     /** One of two members that have compared their boot histories. */
     record Side(boolean lacks, boolean hasLeader) {
         /**
-         * Whether this member must stop. One stray member must never stop a working cluster, so if only one of the two
-         * has a leader, the other one stops. Otherwise the member whose disk lacks something stops. If both lack
-         * something, their histories have diverged, and they stay disconnected until one of them has a leader.
+         * Whether this member must stop because one of the two disks lacks something that the other member remembers. A
+         * single stray member must never stop a working cluster, so if only one of the two members has a leader, the
+         * member without a leader stops. Otherwise the member whose disk lacks something stops. If both disks lack
+         * something, the two histories have diverged, and the members stay disconnected until one of them has a leader.
          */
         boolean yieldsTo(Side other) {
             return hasLeader == other.hasLeader ? lacks && !other.lacks : other.hasLeader && (lacks || other.lacks);

@@ -82,7 +82,9 @@ public final class BootstrapProtocol {
     /** Guarded by this: the bootstrap thread and the event loops of the peer port write it. */
     private FoundingRecord record;
 
-    /** The founders that have not answered. Written by the bootstrap thread, read by the one that reports to systemd. */
+    /**
+     * The founders that have not answered. Written by the bootstrap thread, read by the one that reports to systemd.
+     */
     private volatile List<PeerMember> awaited = List.of();
 
     private BootstrapProtocol(RaftConfig config, Path file, FoundingRecord record) {
@@ -221,8 +223,9 @@ public final class BootstrapProtocol {
     }
 
     /**
-     * Returns an empty string if this member waits for no founder. The advice never is to start without one: this member
-     * can't know whether the cluster is new, or whether it has lost its own disk.
+     * Describes which founders this member is waiting for, or returns an empty string if there are none. The text never
+     * advises starting without a founder, because this member can't know whether the cluster is new or whether it has
+     * lost its own disk.
      */
     public String describeWait() {
         String addresses =
@@ -254,7 +257,10 @@ public final class BootstrapProtocol {
                         : "replace the member with \"kv recover --config-file FILE --endpoints HOST:PORT\" (docs/operate/recovery.md)");
     }
 
-    /** Stores the nonce of a founder that has not bootstrapped, so that it can do so after this member. */
+    /**
+     * Stores the nonce of a founder that has not bootstrapped yet, so that this member still accepts that founder after
+     * its own bootstrap.
+     */
     private synchronized void remember(long memberId, FoundingReply reply) throws IOException {
         if (!reply.getFounded() && record.getSeenNoncesOrDefault(memberId, 0) != reply.getNonce()) {
             save(record.toBuilder().putSeenNonces(memberId, reply.getNonce()).build());

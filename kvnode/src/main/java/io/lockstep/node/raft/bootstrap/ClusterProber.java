@@ -43,7 +43,10 @@ public record ClusterProber(List<PeerAddress> members, Optional<PeerTls> tls) {
                 JoinRequest.newBuilder().setProbe(true).setFoundingNonce(nonce).build());
     }
 
-    /** Returns the members that take part in this cluster, with or without a majority. Older releases don't say. */
+    /**
+     * Returns the members that are running in this cluster, whether or not they have a majority. Members of older
+     * releases don't report this, and are left out.
+     */
     public Map<PeerAddress, Standing> running(long clusterId) {
         List<JoinReply> replies = ask(JoinRequest.newBuilder().setProbe(true).build());
         Map<PeerAddress, Standing> running = new LinkedHashMap<>();
@@ -56,7 +59,8 @@ public record ClusterProber(List<PeerAddress> members, Optional<PeerTls> tls) {
     }
 
     /**
-     * Returns a member that is in contact with a majority of this cluster. Only such a member gives a final refusal.
+     * Returns a member that is in contact with a majority of this cluster. Only such a member responds to an empty join
+     * request with a final refusal; the others ask the sender to retry.
      */
     public Optional<PeerAddress> withMajority(long clusterId) {
         List<JoinReply> replies = ask(JoinRequest.getDefaultInstance());

@@ -87,7 +87,10 @@ public final class DataDirIdentity {
     /** The member that owns a data directory, according to the FORMAT file. */
     public record Owner(long clusterId, long memberId, int incarnation) {}
 
-    /** Whether the directory's member may have voted or acknowledged an entry. Until then it has promised nothing. */
+    /**
+     * Whether the directory's member may have voted or acknowledged an entry. Until it has, no other member relies on
+     * its data.
+     */
     public static boolean hasParticipated(Path directory) throws IOException, RaftStartException {
         return new DataDirState(directory).hasRaftData()
                 || BootstrapProtocol.stored(directory)
@@ -126,7 +129,10 @@ public final class DataDirIdentity {
         DurableFiles.write(DataDirEntry.FORMER.in(directory), formerPeers);
     }
 
-    /** Synchronized, because several event loops may come to this decision at once, and share the temporary file. */
+    /**
+     * Records why the directory's member must not start again. The method is synchronized because several event loops
+     * may call it at once, and they would use the same temporary file.
+     */
     static synchronized void refuse(Path directory, String why) throws IOException {
         DurableFiles.write(DataDirEntry.REFUSED.in(directory), why.getBytes(StandardCharsets.UTF_8));
     }

@@ -66,7 +66,9 @@ public final class DiskRollbackDetector implements HandshakeVerifier {
     /** Whether a peer has connected since this boot. Written by event loops, read by the watchdog. */
     private volatile boolean wasReached;
 
-    /** Whether the last save of the reports failed. The background threads use it in turn, ordered by {@link #isSaving}. */
+    /**
+     * Whether the last save of the reports failed. The background threads use it in turn, ordered by {@link #isSaving}.
+     */
     private boolean saveFailed;
 
     /** @param bootstraps whether this member must talk to the others before it can record its first boot */
@@ -133,8 +135,9 @@ public final class DiskRollbackDetector implements HandshakeVerifier {
     }
 
     /**
-     * Whether this member may have voted or stored an entry since this boot. A node gets entries and vote requests only
-     * on streams that the others open, and without those its log grows only if it leads.
+     * Whether this member may have voted or stored an entry since this boot. A node receives entries and vote requests
+     * only on streams that its peers open. If no peer has opened a stream, the log can have grown only because this
+     * member is the leader.
      */
     private boolean takesPart(BootHistory own) {
         RaftNode node = context.lifecycle().node();

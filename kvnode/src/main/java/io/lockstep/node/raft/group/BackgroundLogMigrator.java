@@ -22,7 +22,10 @@ public final class BackgroundLogMigrator implements AutoCloseable {
 
     private final RaftGroup group;
 
-    /** Has a thread only during the migration, and ignores the ticks meanwhile. */
+    /**
+     * This executor has a thread only during the migration. While that thread is busy, it discards the tasks of further
+     * ticks.
+     */
     private final ExecutorService thread = new ThreadPoolExecutor(
             0,
             1,

@@ -144,8 +144,9 @@ public final class OfflineLogReplay {
     }
 
     /**
-     * Whether the replayed log lacks entries that the state has applied, and so any number of later ones. Before 0.6.0,
-     * a refused start left such an empty log in place of a lost one.
+     * Whether the replayed log lacks entries that the state has already applied. If so, any number of later entries may
+     * be missing too. Releases before 0.6.0 could leave such a log: when they refused to start because the log was
+     * lost, they created an empty log in its place.
      */
     public boolean endsBeforeState() {
         return endsBeforeState;
@@ -157,14 +158,17 @@ public final class OfflineLogReplay {
     }
 
     /**
-     * Returns the end of the snapshot and the log that were read. The state does not know it, because a leader's first
-     * entry and changes of the configuration are not applied.
+     * Returns the last entry of the snapshot and the log that were read. The state can't supply this, because it
+     * applies neither a leader's first entry nor configuration changes.
      */
     public End end() {
         return end;
     }
 
-    /** Whether a snapshot came from a later leader, and the member stopped before it had dropped its own entries. */
+    /**
+     * Whether the log is outdated. That happens if the member installed a snapshot from a later leader, and stopped
+     * before it had discarded its own conflicting entries.
+     */
     private boolean isSuperseded(GuardedLogStorage log, long appliedTerm) {
         LogEntry entry = state.appliedIndex() == 0 ? null : log.getEntry(state.appliedIndex());
         return entry != null && entry.getId().getTerm() != appliedTerm;

@@ -233,7 +233,11 @@ public final class RaftGroup implements AutoCloseable {
         }
     }
 
-    /** A member that is short of CPU and lacks applied entries learns the commit index with those entries, at no cost. */
+    /**
+     * Returns the members that should be notified of a new commit index. A member that is short of CPU is skipped if it
+     * still lacks entries that the leader has applied, because it will receive the commit index together with those
+     * entries at no extra cost.
+     */
     private GroupMembers membersToNotify() {
         GroupMembers all = view.members();
         return transport.cpu().shortVoters() == 0
@@ -284,10 +288,11 @@ public final class RaftGroup implements AutoCloseable {
     }
 
     /**
-     * Returns a read index for another member without a round trip: that member's term confirms this leader.
+     * Returns a read index for another member without a further round trip. The term that the member sent with its
+     * request serves as its confirmation of this leader.
      *
-     * @param itsTerm that member's {@link #durableTerm}, read after its reads had begun
-     * @return empty unless this member leads in that term, and the two are a majority
+     * @param itsTerm that member's {@link #durableTerm}, which it must have read after its reads had begun
+     * @return empty unless this member is the leader in that term, and the two members form a majority
      */
     public OptionalLong readIndexFor(long memberId, long itsTerm) {
         RaftNode node = life.running();
@@ -306,8 +311,8 @@ public final class RaftGroup implements AutoCloseable {
     }
 
     /**
-     * Like {@link #leadership}, but prefers a leader whose messages have arrived within the election timeout. So it stays
-     * current while this member's disk or apply thread hangs.
+     * Like {@link #leadership}, but prefers a leader whose messages have arrived within the election timeout. The
+     * result therefore stays up to date even while this member's disk or apply thread hangs.
      */
     public RaftLeadership heardLeadership() {
         RaftLeadership known = leadership();
@@ -326,7 +331,10 @@ public final class RaftGroup implements AutoCloseable {
         return node == null ? 0 : node.fromPeers().heardNanos();
     }
 
-    /** The commit index that a leader last sent; 0 if there is none. It needs neither a round trip nor the apply thread. */
+    /**
+     * Returns the commit index that a leader last sent, or 0 if there is none. This needs neither a round trip nor the
+     * apply thread.
+     */
     public long heardCommitIndex() {
         RaftNode node = life.node();
         return node == null ? 0 : node.fromPeers().heardCommitIndex();

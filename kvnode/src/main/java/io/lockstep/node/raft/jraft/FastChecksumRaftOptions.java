@@ -94,7 +94,10 @@ class FastChecksumRaftOptions extends RaftOptions {
             }
         }
 
-        /** The loop calls nothing. In a small container no optimising compiler runs, and calls would double its time. */
+        /**
+         * The loop deliberately calls no methods. In a small container the JVM runs without its optimising compiler,
+         * and method calls would double the loop's running time.
+         */
         private void addWords(int count) {
             long sum = value;
             for (int at = 0; at < count; at += 2) {

@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * {@link NodeImpl#init} has created them.
  */
 public final class JRaftInternals {
-    /** Lazy, because a static initialiser that fails would give its reason only to the first node of a JVM. */
+    /**
+     * Resolved lazily, because a static initialiser that fails would report its reason only to the first node in a JVM.
+     */
     private static final Supplier<JRaftInternals> RESOLVED =
             Suppliers.memoize(() -> new JRaftInternals(NodeImpl.class));
 

@@ -15,15 +15,21 @@ import java.util.concurrent.TimeUnit;
 /** Builds the options for JRaft's node from this member's settings. */
 public final class JRaftOptions {
 
-    /** How many such requests may be in flight to one follower. */
+    /** How many AppendEntries requests may be in flight to one follower. */
     private static final int MAX_IN_FLIGHT = 32;
 
-    /** Requests wait in direct buffers, of which a frozen follower may then hold about a tenth. */
+    /**
+     * How much direct memory must be available for each request in flight. Unsent requests wait in direct buffers, and
+     * with this value a frozen follower can tie up about a tenth of the direct memory.
+     */
     private static final long DIRECT_BYTES_PER_REQUEST = 20 << 20;
 
     private JRaftOptions() {}
 
-    /** Sends fewer and so larger requests while a follower is short of CPU. JRaft has one limit for all followers. */
+    /**
+     * Allows fewer requests in flight while a follower is short of CPU, which makes each request larger. The limit
+     * affects all followers, because JRaft has only one such limit.
+     */
     private static final class Pipelining extends FastChecksumRaftOptions {
         private static final int MAX_IN_FLIGHT_IF_SHORT = 3;
 

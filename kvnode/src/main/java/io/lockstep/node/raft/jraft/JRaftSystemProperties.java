@@ -23,8 +23,8 @@ public final class JRaftSystemProperties {
             "jraft.internal.closure.threadpool.size.max", "1024");
 
     /**
-     * The step by which JRaft grows the buffer for a chunk of a snapshot, copying it each time. Its default of 1 KiB copies
-     * 512 MiB for a chunk of 1 MiB. Another value costs only speed, so it is accepted.
+     * The step by which JRaft grows the buffer for a chunk of a snapshot, copying it each time. Its default of 1 KiB
+     * copies 512 MiB for a chunk of 1 MiB. Another value costs only speed, so it is accepted.
      */
     private static final String BUFFER_STEP = "jraft.byte_buf.size";
 

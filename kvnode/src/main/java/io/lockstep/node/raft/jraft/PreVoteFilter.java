@@ -8,7 +8,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
  * on the threads that handle pre-votes.
  */
 public interface PreVoteFilter extends AutoCloseable {
-    /** If the leader is lost, makes JRaft ask for pre-votes and grant them, and returns true. The leader's next message undoes that. */
+    /**
+     * If the leader is considered lost, makes JRaft treat it as timed out, and returns true. JRaft then asks for
+     * pre-votes and grants them. The next message from the leader reverses this.
+     */
     boolean expireLostLeader();
 
     /** Returns whether to grant a pre-vote that JRaft would grant. */

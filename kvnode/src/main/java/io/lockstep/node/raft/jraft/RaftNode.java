@@ -130,7 +130,11 @@ public final class RaftNode {
         log.shutdown();
     }
 
-    /** The time of a long command does not count. The state can't close before its end, and would then fail its batch. */
+    /**
+     * Waits for JRaft to stop. Time in which the apply thread executes a long command does not count towards the
+     * timeout. The state can't be closed before the command ends, and closing it then would make the command's batch
+     * fail.
+     */
     private void awaitStop(Thread stopper) throws InterruptedException {
         LongStepDetector longCommand = new LongStepDetector(applying);
         long left = STOP_TICKS;

@@ -35,13 +35,18 @@ public final class SlowDiskElectionNode extends NodeImpl implements VoteWriteLis
 
     private final Timeouts timeouts;
 
-    /** Shared by JRaft's threads and the peer port. JRaft holds this node's own monitor while it waits for a shutdown. */
+    /**
+     * Shared by JRaft's threads and the peer port. JRaft holds this node's own monitor while it waits for a shutdown.
+     */
     private final Object timers = new Object();
 
     /** The newest request for a real vote. Written by the threads that serve peers, read under JRaft's lock. */
     private volatile @Nullable RequestVoteRequest newestRequest;
 
-    /** The terms since there was a leader. Written under {@link #timers}, read by the threads that serve peers. */
+    /**
+     * The number of terms since there last was a leader. Written under {@link #timers}, read by the threads that serve
+     * peers.
+     */
     private volatile int leaderlessTerms;
 
     /** The term of the newest write. Guarded by {@link #timers}. */
@@ -128,7 +133,10 @@ public final class SlowDiskElectionNode extends NodeImpl implements VoteWriteLis
         }
     }
 
-    /** A slow disk can delay a pre-vote until the leader is back. JRaft would still count it, and depose that leader. */
+    /**
+     * Ignores a granted pre-vote if there is a leader again. A slow disk can delay the response until the leader is
+     * back, and JRaft would still count the pre-vote and depose that leader.
+     */
     @Override
     public void handlePreVoteResponse(PeerId voter, long ofTerm, RequestVoteResponse response) {
         if (!response.getGranted() || (getLeaderId() == null && failover().countsGrantOf(voter))) {
@@ -137,8 +145,9 @@ public final class SlowDiskElectionNode extends NodeImpl implements VoteWriteLis
     }
 
     /**
-     * Starts a voter's election timer, unless it runs. JRaft starts none for a member that is a learner when a term begins, not even if it
-     * is promoted in that term. Such a member would never give up on its leader. Waits for JRaft's lock.
+     * Starts the election timer if this member is a voter and the timer is not running. JRaft does not start the timer
+     * of a member that is a learner when a term begins, even if the member is promoted during that term. Such a member
+     * would never notice the loss of its leader. This method waits for JRaft's lock.
      */
     public void startTimerIfPromoted() {
         Configuration newest = getCurrentConf();

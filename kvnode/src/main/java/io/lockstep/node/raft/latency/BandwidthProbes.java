@@ -33,7 +33,7 @@ final class BandwidthProbes {
 
     private static final int SMALL_BYTES = 8 << 10;
 
-    /** This much of a small probe's time may be a wait for a CPU, and is not scaled up. */
+    /** This much of a small probe's duration may have been spent waiting for a CPU, so it is not scaled up. */
     private static final long NOISE_MICROS = 20_000;
 
     private static final int SAMPLES = 3;
@@ -47,7 +47,7 @@ final class BandwidthProbes {
     private final Map<Long, Deque<Long>> micros = new HashMap<>();
     private long roundsSinceProbe = EVERY_ROUNDS;
 
-    /** A moving average, since a thin link passes large entries only every few rounds. */
+    /** This is a moving average, because on a low-bandwidth link a large entry arrives only every few rounds. */
     private long logBytesPerRound;
 
     private long lastNanos;
@@ -91,7 +91,7 @@ final class BandwidthProbes {
         }
     }
 
-    /** Whether the newest probes show that the log's bytes take a quarter or more of some link. */
+    /** Whether the newest probes show that the log's traffic uses at least a quarter of some link's bandwidth. */
     boolean fillsALink() {
         return micros.values().stream()
                 .anyMatch(samples -> 4 * samples.getLast() * logBytesPerRound / BYTES >= ROUND_MICROS);

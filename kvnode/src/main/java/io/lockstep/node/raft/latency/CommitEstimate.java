@@ -20,10 +20,16 @@ import java.util.function.ToLongBiFunction;
  * @param own the current leader's best measurements
  */
 record CommitEstimate(Map<Long, LatencyReport> members, LatencyReport own, int voters) {
-    /** TCP repeats a lost packet after about 250 ms, and a follower's write takes two round trips to the leader. */
+    /**
+     * The delay that packet loss adds to a write. TCP retransmits a lost packet after about 250 ms, and a write through
+     * a follower takes two round trips to the leader.
+     */
     private static final long RETRANSMISSION_MICROS = 500_000;
 
-    /** Empty if the leader reaches no majority. Losses count only if the other end sees at least half as many. */
+    /**
+     * Estimates the commit time under the current leader; empty if the leader can't reach a majority. The loss rate of
+     * a link is capped at twice the rate that the member at its other end observes.
+     */
     OptionalLong ofLeader(long self) {
         return commitMicros(
                 own,
@@ -31,7 +37,11 @@ record CommitEstimate(Map<Long, LatencyReport> members, LatencyReport own, int v
                         + BandwidthProbes.quickest(link).orElse(0));
     }
 
-    /** Empty if that member reaches no majority. A link that it has not probed counts as no better than the leader's. */
+    /**
+     * Estimates the commit time if the given member were the leader; empty if that member can't reach a majority. If
+     * the member has not probed the bandwidth of a link, the link is assumed to be no better than the current leader's
+     * links.
+     */
     OptionalLong ofSuccessor(long id) {
         long unprobedMicros = own.getLinksMap().values().stream()
                 .flatMapToLong(link -> BandwidthProbes.quickest(link).stream())
@@ -50,7 +60,10 @@ record CommitEstimate(Map<Long, LatencyReport> members, LatencyReport own, int v
                 ownMicros, commitMicros(successor, (to, link) -> 0).orElse(ownMicros));
     }
 
-    /** A leader syncs while the quickest majority of its followers does. */
+    /**
+     * The leader syncs its own log in parallel with its followers, so a commit takes the longer of two times: the
+     * leader's sync, and the acknowledgement by the fastest majority.
+     */
     private OptionalLong commitMicros(LatencyReport leader, ToLongBiFunction<Long, LinkLatency> extraMicros) {
         return leader.getLinksMap().entrySet().stream()
                 .filter(link -> members.containsKey(link.getKey()))

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class LatencyLog {
     private static final Logger LOG = LoggerFactory.getLogger(LatencyLog.class);
 
-    /** A figure near its threshold must not flood the log. */
+    /** The minimum time between two reports, so that a measurement near its threshold does not flood the log. */
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Executor writer;

@@ -121,7 +121,10 @@ public final class LatencyMonitor {
         return LatencySamples.reportOf(memberId, newestReports).getLinksMap().keySet();
     }
 
-    /** Notifies a member that an operator wants it to lead, so that it keeps that term even if it is slow. Any thread. */
+    /**
+     * Notifies a member that an operator wants it to be the leader, so that it keeps the leadership for that term even
+     * if it is slow. Any thread may call this.
+     */
     public void pinLeader(long memberId) {
         if (memberId == config.me().memberId()) {
             pinRequested.set(true);
@@ -187,7 +190,10 @@ public final class LatencyMonitor {
                 nowNanos, reports, roundTrips, local.log().history().bytes() - roundLogBytes, local.transferNanos());
     }
 
-    /** Samples the entry that was the newest one round ago, so that the others have had time to sync it. */
+    /**
+     * Begins a round. It asks about the entry that was the newest one round ago, so that the other members have had
+     * time to sync that entry.
+     */
     private void beginRound(LocalState local, long nowNanos) {
         boolean hangs = local.log().history().hangingMicros(nowNanos).isPresent();
         long index = roundIndex == sampledIndex && !hangs ? 0 : roundIndex;

@@ -21,21 +21,33 @@ import java.util.concurrent.TimeUnit;
  * <p>This class has no clock or I/O.
  */
 final class LatencySamples {
-    /** A figure rests on this many of the newest samples. */
+    /** Each reported value is computed from this many of the newest samples. */
     static final int WINDOW = 5;
 
     static final int MIN_SAMPLES = 3;
 
-    /** Any start is short of CPU for a while. That lasts if it shows in most of this many rounds. */
+    /**
+     * Every node is short of CPU for a while after it starts. A shortage is considered persistent only if it shows in
+     * most of this many rounds.
+     */
     private static final int LASTING_ROUNDS = 60;
 
-    /** Without writes there are no new sync times, and the disk may have recovered. */
+    /**
+     * Sync times expire after this long. Without writes there are no new measurements, and the disk may have recovered
+     * in the meantime.
+     */
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** From this many bytes in a round, the leader's own entries may be what delays a thin link. */
+    /**
+     * If the log grows by at least this many bytes in a round, the leader's own entries may be the cause of a link's
+     * delay.
+     */
     private static final long BUSY_BYTES = 512 << 10;
 
-    /** The log counts a large entry in one round, but the entry may fill a thin link for many. */
+    /**
+     * A transfer that has lasted this long also marks a round as busy. A large entry adds to the log in only one round,
+     * but may saturate a low-bandwidth link for many rounds.
+     */
     private static final long BUSY_TRANSFER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long self;
@@ -131,7 +143,10 @@ final class LatencySamples {
         return members;
     }
 
-    /** Returns this member's second quickest sync of a full window, and its round trips without its own load's delay. */
+    /**
+     * Returns this member's best measurements: the second fastest sync time in a full window of samples, and the
+     * round-trip times without the delay that its own traffic causes.
+     */
     LatencyReport ownBest() {
         long[] syncs = sortedSyncs(self);
         return LatencyReport.newBuilder()

@@ -11,10 +11,16 @@ import java.util.stream.IntStream;
 final class LinkSamples {
     static final int MAX_SAMPLES = 60;
 
-    /** TCP notices a lost packet with the next heartbeat, or after its own timeout of 200 ms or more. */
+    /**
+     * A round trip is late if it takes this much longer than usual. TCP detects a lost packet when the next heartbeat
+     * is sent, or after its own timeout of 200 ms or more.
+     */
     private static final long LATE_MICROS = 80_000;
 
-    /** A lossy link loses a connection now and then. After this many rounds without an answer, the member is gone. */
+    /**
+     * After this many rounds without a response, the member is considered gone. Fewer would not be enough, because a
+     * lossy link occasionally loses a connection.
+     */
     private static final int MAX_MISSES = 3;
 
     /** Newest first. */
@@ -35,7 +41,10 @@ final class LinkSamples {
         }
     }
 
-    /** Empty until there are enough samples. The shortest round trip has waited least in queues. */
+    /**
+     * Summarises the samples; empty until there are enough of them. It reports the shortest recent round trip, because
+     * that one includes the least queueing delay.
+     */
     Optional<LinkLatency> latency() {
         if (micros.size() < LatencySamples.MIN_SAMPLES) {
             return Optional.empty();
@@ -47,7 +56,10 @@ final class LinkSamples {
                 .build());
     }
 
-    /** A late round trip has quick ones both before and after it, unlike those of a link whose delay has changed. */
+    /**
+     * A round trip is late only if there are faster ones both before and after it. This distinguishes a lost packet
+     * from a lasting change in the link's delay.
+     */
     private boolean isLate(int at) {
         long usual = Math.max(shortest(at - 3, at + 1), shortest(at, at + 4));
         return micros.get(at) - usual >= LATE_MICROS;

@@ -32,18 +32,24 @@ import org.jspecify.annotations.Nullable;
  * <p>This class has no clock or I/O.
  */
 final class SlowLeaderRule {
-    /** Longer than a report is old, so that the leader sees it if all links have become slow at once. */
+    /**
+     * For how many rounds in a row the leader must be slow. This exceeds the age of a report, so that if all links
+     * become slow at once, the leader sees it in the other members' reports before it acts.
+     */
     private static final int CONFIRMING_ROUNDS = 4;
 
-    /** A member has CPU time to spare if it waits for less than this. */
+    /** A member has CPU time to spare if it waits for a CPU less than this percentage of the time. */
     private static final int SPARE_CPU_PERCENT = 3;
 
-    /** From this on, a member's own backlog can explain any delay. */
+    /** If a member waits for a CPU at least this percentage of the time, its own backlog can explain any delay. */
     private static final int STARVED_PERCENT = 50;
 
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(3);
 
-    /** How long after an operator's request this member may win the election. */
+    /**
+     * If this member becomes the leader within this time after an operator's request, it is treated as the operator's
+     * choice.
+     */
     private static final long PIN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** @param commitMicros how long a commit would take if that member led */
@@ -79,7 +85,10 @@ final class SlowLeaderRule {
         attempt = new Attempt(term, nowNanos);
     }
 
-    /** Call it after each round. The policy of leadership decides how often a failed transfer is repeated. */
+    /**
+     * Returns the transfer that this leader should make, if any. Call it after each round. {@code LeadershipPolicy}
+     * decides how often a failed transfer is retried.
+     */
     Optional<Handover> judge(RaftLeadership leadership, int voters, long nowNanos) {
         if (leadership.self() && pinRequestNanos != null && nowNanos - pinRequestNanos < PIN_NANOS) {
             pinnedTerm = leadership.term();
@@ -119,7 +128,10 @@ final class SlowLeaderRule {
         return faster.stream().min(Comparator.comparingLong(Handover::commitMicros));
     }
 
-    /** Returns the gain that waiting for CPUs can feign. A member that waits as a follower would wait longer as the leader. */
+    /**
+     * Returns how much of the measured difference could be caused by a shortage of CPU alone. A member that already
+     * waits for a CPU as a follower would wait even longer as the leader.
+     */
     private static long cpuMarginMicros(LatencyReport leader, LatencyReport successor) {
         if (successor.getCpuWaitPercent() < SPARE_CPU_PERCENT) {
             return 0;

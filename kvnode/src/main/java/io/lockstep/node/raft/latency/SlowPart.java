@@ -29,12 +29,15 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
     private static final long FLOOR_LAG_MICROS = 5_000_000;
 
     public enum Kind {
-        /** Named even if all members lack it, since the remedy is the same. */
+        /** A shortage of CPU time. It is reported even if all members have it, because the remedy is the same. */
         CPU,
         DISK,
-        /** The member's best link, since a bad link also shows at its other end. */
+        /**
+         * Even the member's best link is slow. Only the best link is rated, because a single bad link would also make
+         * the member at its other end look slow.
+         */
         LINK,
-        /** A link that is much slower than the way through a third member. Both of its ends are named. */
+        /** A link that is much slower than the detour through a third member. The members at both ends are reported. */
         ROUTE,
         LOSS,
         BANDWIDTH,
@@ -65,12 +68,19 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
         }
     }
 
-    /** The ratio ignores members that are all slow, and the floor ignores differences that no client would notice. */
+    /**
+     * Whether the first time is at least three times the second, and at least 50 ms longer. For example, 90 ms is much
+     * slower than 30 ms, but 30 ms is not much slower than 2 ms. The ratio keeps a member from being reported when all
+     * members are slow, and the minimum difference ignores delays that no client would notice.
+     */
     static boolean isMuchSlower(long micros, long thanMicros) {
         return micros >= RATIO * thanMicros && micros - thanMicros >= FLOOR_MICROS;
     }
 
-    /** A lack of CPU time is named if it lasts, or if it makes another part of the member look slow. */
+    /**
+     * Finds the slow parts of the given members. A shortage of CPU time is reported only if it persists, or if it makes
+     * another part of the member look slow.
+     */
     static List<SlowPart> among(Map<Long, LatencyReport> members, LongPredicate lacksCpuForLong) {
         List<SlowPart> found = new ArrayList<>();
         for (Kind kind : Kind.values()) {
@@ -100,7 +110,10 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
         return List.copyOf(found);
     }
 
-    /** A throttled process stands still until its next period, and so does any sync or round trip that involves it. */
+    /**
+     * Whether a shortage of CPU time can explain this measurement. A throttled process is suspended until its next
+     * scheduling period, which delays every sync and round trip that involves it.
+     */
     private boolean isExplainedByCpu(Map<Long, LatencyReport> members) {
         long ownMicros = pauseMicros(LatencySamples.reportOf(memberId, members));
         long anyMicros =

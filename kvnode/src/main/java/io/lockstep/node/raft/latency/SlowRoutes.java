@@ -11,7 +11,11 @@ import java.util.stream.LongStream;
  * third member, distance can't be the cause, so the link is reported as slow.
  */
 record SlowRoutes(Map<Long, LatencyReport> members) {
-    /** Both ends report a link, at different times. So a link counts with the lower figure, and a detour with the higher. */
+    /**
+     * Returns a slow link of the given member, if there is one. The two ends of a link measure it at different times.
+     * To be cautious, this method uses the lower of their values for the direct link, and the higher values for a
+     * detour.
+     */
     Optional<SlowPart> from(long id) {
         for (long to : members.keySet()) {
             long direct = roundTrips(id, to).min().orElse(0);

@@ -87,7 +87,11 @@ public final class Failover implements PreVoteFilter {
         });
     }
 
-    /** Any data counts, since heartbeats may be stuck behind it. A cluster that is short of CPU keeps JRaft's slower timer. */
+    /**
+     * Checks whether the leader has been silent for too long. Any data from the leader counts as a sign of life,
+     * because heartbeats may be queued behind it. If the cluster is short of CPU, the decision is left to JRaft's
+     * slower timer.
+     */
     private void checkSilence() {
         Contact last = contact();
         long leaderId = transport.followedId();

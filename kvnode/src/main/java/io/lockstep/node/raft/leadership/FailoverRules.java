@@ -32,13 +32,19 @@ import org.jspecify.annotations.Nullable;
 final class FailoverRules {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** For more than three voters. Busy members notice a loss up to this much later than others. */
+    /**
+     * The delay between two members' turns if there are more than three voters. A busy member may notice the loss of
+     * the leader up to this much later than the others.
+     */
     private static final long LONG_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
 
-    /** A member's term, and when it last heard a leader. A loss is over as soon as either changes. */
+    /**
+     * A member's term, and the time when it last heard from a leader. As soon as either changes, the leader is no
+     * longer considered lost.
+     */
     record Contact(long term, long heardNanos) {}
 
-    /** What a member knows when it calls. */
+    /** A member's contact with the leader, and the current time. */
     record Moment(Contact contact, long nanos) {
         boolean isWithin(long spanNanos, @Nullable Moment earlier) {
             return earlier != null && earlier.contact.equals(contact) && nanos - earlier.nanos < spanNanos;
@@ -86,7 +92,9 @@ final class FailoverRules {
         return isLeaderLost(now) ? OptionalLong.of(turnNanos) : OptionalLong.empty();
     }
 
-    /** Returns whether to ask for pre-votes now. A member asks repeatedly, because the others may notice the loss later. */
+    /**
+     * Returns whether to ask for pre-votes now. A member asks repeatedly, because the others may notice the loss later.
+     */
     boolean takeTurn(Moment now) {
         if (!isLeaderLost(now) || now.nanos - turnNanos < 0) {
             return false;

@@ -11,12 +11,12 @@ import java.util.Comparator;
  *     applied its log
  */
 record Fitness(boolean keepsUp, boolean canLead, boolean hasCpu, long connectedSeconds, long matchedIndex) {
-    /** A member that has run for this long has compiled its hottest code. */
+    /** After a member has run for this long, the JVM has compiled its most frequently used code. */
     private static final long SETTLED_SECONDS = 30;
-    /** Members that have started together should count as equally old. */
+    /** Ages are compared in steps of this size, so that members that started together are treated as equally old. */
     private static final long AGE_STEP_SECONDS = 3;
 
-    /** The best successor is the greatest. */
+    /** Orders voters from the least suitable successor to the most suitable. */
     static final Comparator<Fitness> ORDER = Comparator.comparing(Fitness::keepsUp)
             .thenComparing(Fitness::canLead)
             .thenComparing(Fitness::hasCpu)

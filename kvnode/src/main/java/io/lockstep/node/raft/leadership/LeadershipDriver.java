@@ -59,7 +59,10 @@ public final class LeadershipDriver {
     /** Whether JRaft has yet to answer a transfer. Set by the watchdog, cleared by the failover's thread. */
     private volatile boolean isCalling;
 
-    /** The last entry before the newest transfer. Written by the failover's thread, read by the thread that closes the group. */
+    /**
+     * The last entry before the newest transfer. Written by the failover's thread, read by the thread that closes the
+     * group.
+     */
     private volatile long handedOverIndex;
 
     /** Watchdog only, like the next two fields. */
@@ -99,8 +102,9 @@ public final class LeadershipDriver {
     }
 
     /**
-     * Starts the transfer that an operator wants. Completes when JRaft accepts it, not when the other member leads. The target must
-     * respond first: a paused one would block writes now, and depose the leader when it wakes up and reads JRaft's request.
+     * Starts a transfer that an operator has requested. The future completes when JRaft accepts the transfer, which is
+     * before the target has become the leader. The target must first respond to a call. A transfer to a paused member
+     * would block writes now, and that member would depose the leader later, when it resumes and reads JRaft's request.
      */
     public CompletableFuture<Void> transferForOperator(long memberId) {
         return observer.responds(memberId).thenCompose(responds -> request(Reason.OPERATOR, memberId, !responds));
@@ -127,8 +131,8 @@ public final class LeadershipDriver {
     }
 
     /**
-     * If this member leads, hands over and waits until its successor has committed an entry. Until then the successor may need this
-     * member for its majority, because the others can be slower to store its term.
+     * If this member leads, hands over and waits until its successor has committed an entry. Until then the successor
+     * may need this member for its majority, because the others can be slower to store its term.
      */
     public void handOverBeforeStop(RaftNode node) {
         if (roleOf(node) == Role.FOLLOWS) {
@@ -157,7 +161,10 @@ public final class LeadershipDriver {
         });
     }
 
-    /** The member that a request names may have become a voter just now. */
+    /**
+     * Runs the policy immediately. It first rereads the configuration, because the target of a request may have just
+     * become a voter.
+     */
     private void wake() {
         timers.failover().execute(DaemonThreads.loggingFailure(LOG, "a check of the configuration failed", () -> {
             readConfiguration();

@@ -52,7 +52,10 @@ record LeadershipLog(RaftConfig config) {
                         : "It keeps its role, because there is no majority of healthy members to take over"));
     }
 
-    /** The log file may be on the disk that hangs. */
+    /**
+     * Logs from a new thread, because the log file may be on the disk that hangs, and the watchdog thread must not
+     * block.
+     */
     private static void offWatchdog(Runnable line) {
         DaemonThreads.newThread(line, "raft-stall-report").start();
     }

@@ -32,9 +32,15 @@ import java.util.concurrent.TimeUnit;
  * calls this class, unless a method's comment says otherwise.
  */
 final class LeadershipObserver {
-    /** Only the sender sees a loss, so it notifies the other end. That way a leader also learns of forwarded writes that never reach it. */
+    /**
+     * The call by which a member reports that its large packets are lost. Only the sender can detect the loss, so it
+     * notifies the receiver. This way, a leader also learns that forwarded writes are not reaching it.
+     */
     private static final String LOSS_KIND = "packet-loss";
-    /** More entries than are in flight under load. */
+    /**
+     * A member reports that it can lead only if it has at most this many unapplied entries. The number exceeds what is
+     * normally in flight under load.
+     */
     private static final long MAX_UNAPPLIED_TO_LEAD = 256;
 
     private final GroupContext context;

@@ -43,24 +43,35 @@ import org.jspecify.annotations.Nullable;
 final class LeadershipPolicy {
     /** Why leadership moves, in order of precedence. */
     enum Reason {
-        /** A wish: this member stops. Any reachable voter is better than none, if a majority can still elect it. */
+        /**
+         * Requested because this member is stopping. Any reachable voter is an acceptable target, provided that a
+         * majority can still elect it.
+         */
         STOP(0),
-        /** A wish: this member is being removed. */
+        /** Requested because this member is being removed. */
         REMOVAL(0),
-        /** Its work is overdue ({@link StallRules}), or its links lose large packets ({@link PacketLossRule}). */
+        /**
+         * This member's work is overdue ({@link StallRules}), or its links lose large packets ({@link PacketLossRule}).
+         */
         STALL(3),
-        /** It still votes and serves what it can read, but nobody could catch up from its snapshot. */
+        /**
+         * This member's state is damaged. The member still votes and serves the data that it can read, but no other
+         * member could catch up from its snapshot.
+         */
         DAMAGE(3),
-        /** A wish: an operator has named a voter, which need not be healthy. */
+        /** Requested by an operator, who has named the target. The target need not be healthy. */
         OPERATOR(0),
         /** JRaft sends nothing to a peer that lacks entries ({@link ReplicationWatchdog}). */
         LOST_REPLICATOR(3),
-        /** Its work proceeds, but keeps taking too long ({@link StallRules}). */
+        /** This member's work makes progress, but repeatedly takes too long ({@link StallRules}). */
         LAGGING(3),
-        /** A wish: by the measured latencies, a certain voter would commit much faster. */
+        /** Requested because the measured latencies show that a certain voter would commit much faster. */
         SLOW(30);
 
-        /** How many election timeouts must have passed since any transfer. One that fails blocks writes for one timeout. */
+        /**
+         * How many election timeouts must have passed since the last transfer, whatever its reason was. Retries are
+         * limited because a failed transfer blocks writes for one election timeout.
+         */
         private final int retryTimeouts;
 
         Reason(int retryTimeouts) {
@@ -88,7 +99,7 @@ final class LeadershipPolicy {
     private static final long MIN_REPLICATION_TIMEOUT_NANOS =
             Duration.ofSeconds(10).toNanos();
 
-    /** The reports of the others may name a member for this long after its death. */
+    /** For this long after a member has died, the other members' reports may still list a link to it. */
     private static final long STALE_LINKS_NANOS = Duration.ofSeconds(7).toNanos();
 
     private final long timeoutNanos;
@@ -144,8 +155,9 @@ final class LeadershipPolicy {
     }
 
     /**
-     * Counts the other voters that could elect a new leader. A voter to which this member has lost its link can't report its health. It
-     * counts if a healthy voter still reports a link to it, once that report is too new to be from before a crash.
+     * Counts the other voters that could elect a new leader. A voter that this member can't reach is unable to report
+     * its health. Such a voter is still counted if a healthy voter reports a link to it, but only once enough time has
+     * passed that the report can't date from before a crash of the unreachable voter.
      */
     private int countElectors(List<Peer> voters, long nowNanos) {
         Map<Long, Long> stillLost = new HashMap<>();

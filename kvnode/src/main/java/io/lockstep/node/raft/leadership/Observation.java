@@ -29,16 +29,17 @@ record Observation(Self self, List<Peer> peers, Set<Long> lossyLinks, Map<Reason
 
     /** What a member reports about itself. */
     enum Health {
-        /** Its work is slow, or it has not answered. */
+        /** The member's work is slow, or the member has not responded. */
         UNFIT,
-        /** It counts towards a majority, but should not lead. */
+        /** The member's state is damaged. It counts towards a majority, but should not become the leader. */
         DAMAGED,
         HEALTHY
     }
 
     /**
-     * @param health what it has just reported; it is asked only while the last decision says to ask
-     * @param links the voters that it reaches, according to the last round of latencies
+     * @param health the health that the peer has just reported. Peers are asked only while the policy's last decision
+     *     requires it
+     * @param links the voters that the peer can reach, according to the last round of latency measurements
      */
     record Peer(PeerProgress progress, Fitness fitness, Health health, Set<Long> links) {
         boolean isHealthy() {

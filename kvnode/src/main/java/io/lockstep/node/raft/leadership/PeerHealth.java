@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PeerHealth {
     static final String KIND = "pace";
 
-    /** Releases before 0.8.0 take any text for "slow". */
+    /** The response for each state of health. Releases before 0.8.0 interpret any non-empty response as "slow". */
     private static final BiMap<Health, ByteString> PAYLOADS = ImmutableBiMap.of(
             Health.HEALTHY, ByteString.EMPTY,
             Health.DAMAGED, ByteString.copyFromUtf8("damaged"),
@@ -56,7 +56,10 @@ final class PeerHealth {
         return answers.getOrDefault(memberId, Health.UNFIT);
     }
 
-    /** Drops the answers, also those in flight, because nobody refreshes them. */
+    /**
+     * Discards the stored responses and those still in flight. They would become outdated, because this member has
+     * stopped asking.
+     */
     void forget() {
         answers = new ConcurrentHashMap<>();
     }

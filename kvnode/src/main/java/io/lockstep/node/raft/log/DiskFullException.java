@@ -15,12 +15,19 @@ final class DiskFullException extends IOException {
         super(cause.getMessage(), cause);
     }
 
-    /** Classifies a failed write. Never pass the failed sync of an append: the kernel may have dropped its pages. */
+    /**
+     * Returns a DiskFullException if a write failed because the disk is full, and the original failure otherwise. Never
+     * call this for the failed sync of an append. The kernel may have discarded the unsynced pages, so a retry would
+     * not be safe.
+     */
     static IOException ifFull(IOException failure, Path path, long bytes) {
         return isFull(failure, path, bytes) ? new DiskFullException(failure) : failure;
     }
 
-    /** Java gives no error number, and its text may be translated, so the free space counts too. */
+    /**
+     * Whether a failure was caused by a full disk. Java does not expose the error number, and the error text may be
+     * translated, so this method also checks the free space.
+     */
     static boolean isFull(IOException failure, Path path, long bytes) {
         return String.valueOf(failure.getMessage()).contains("No space left") || !FreeSpace.fits(path, bytes);
     }

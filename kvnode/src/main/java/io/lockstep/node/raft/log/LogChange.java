@@ -15,8 +15,9 @@ interface LogChange {
     void run() throws IOException;
 
     /**
-     * Makes a change, and returns false if it failed. On a full disk it retries until there is space or the log stops.
-     * The member then behaves as if its disk hung: it serves stale reads, and the stall rules take its leadership.
+     * Makes a change, and returns false if it failed. If the disk is full, this method retries until there is space or
+     * the log is stopped. Meanwhile the member behaves as if its disk were hanging: it serves stale reads, and
+     * {@code StallRules} makes it give up leadership.
      */
     static boolean make(LogChange change, BooleanSupplier isStopped) {
         for (boolean isFirst = true; ; isFirst = false) {

@@ -74,7 +74,10 @@ final class LogFormatMigration {
         }
     }
 
-    /** The copy must not raise NOSPACE. Its size is an estimate, and others fill the disk too, so each step checks. */
+    /**
+     * Throws if the copy would use so much disk space that it raises the NOSPACE alarm. Each step repeats the check,
+     * because the size of the copy is only an estimate, and other data fills the disk too.
+     */
     private static void requireSpace(long copyBytes, long spareBytes) throws IOException {
         long needed = copyBytes + SegmentLog.SEGMENT_BYTES;
         if (spareBytes < needed) {

@@ -85,7 +85,9 @@ final class MigratingLogStore {
         allowsSegments = allowed;
     }
 
-    /** Finishes a migration that a crash has interrupted. Call it only when the log has passed {@link StartupLogChecks}. */
+    /**
+     * Finishes a migration that a crash has interrupted. Call it only when the log has passed {@link StartupLogChecks}.
+     */
     void removeLeftovers() throws IOException {
         if (log instanceof SegmentLog) {
             RocksLog.delete(directory);

@@ -49,7 +49,8 @@ final class SegmentLog implements StoredLog {
     static final int SEGMENT_BYTES = 32 << 20;
 
     /**
-     * A segment ends early once it reaches both this size and a quarter of the log, so that a short log can stay short.
+     * A new segment is started early once the current one has reached both this size and a quarter of the log's size.
+     * Otherwise a short log could not free its disk space.
      */
     private static final int SMALL_SEGMENT_BYTES = 4 << 20;
 
@@ -124,7 +125,10 @@ final class SegmentLog implements StoredLog {
         return some.stream().mapToLong(segment -> segment.firstIndex).min().orElseThrow();
     }
 
-    /** Follows the headers from one configuration to the previous, and scans only the segments that have one. */
+    /**
+     * Finds the configuration entries. Each segment's header points to the previous configuration entry, so only the
+     * segments that contain such an entry need to be scanned.
+     */
     private synchronized void findConfigurations() throws IOException {
         configurations.addAll(newest().configurations());
         for (long index = newest().previousConfiguration; index >= first; ) {

@@ -21,7 +21,10 @@ final class SegmentWriter implements AutoCloseable {
     /** For larger appends, the zeros would cost more than they save. */
     private static final int SMALL_APPEND_BYTES = 32 << 10;
 
-    /** Zeros are added while this many are left, so that the entry of the alarm NOSPACE fits on a full disk. */
+    /**
+     * More space is preallocated while this many bytes are still left, so that the entry that raises the NOSPACE alarm
+     * fits even on a full disk.
+     */
     private static final int RESERVE_BYTES = 8 << 10;
 
     private static final int ZERO_BYTES = (128 << 10) + RESERVE_BYTES;
@@ -43,8 +46,9 @@ final class SegmentWriter implements AutoCloseable {
     private long fileBytes;
 
     /**
-     * Removes what follows the last intact record, so that no later part of an interrupted append can return. Writes
-     * and syncs the last append again: after a kill or a failed sync, it may be in the file cache only.
+     * Opens a segment for appending. It removes everything after the last intact record, so that no leftover part of an
+     * interrupted append can later be mistaken for a record. It also writes and syncs the last append again, because
+     * after a kill or a failed sync, that append may exist only in the page cache.
      *
      * @param buffer a direct buffer, which all writers of a log use in turn
      */

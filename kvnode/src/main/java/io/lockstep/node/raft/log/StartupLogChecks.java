@@ -26,8 +26,9 @@ public final class StartupLogChecks {
     private StartupLogChecks() {}
 
     /**
-     * Refuses a member whose whole log is lost. Call it before opening the log, which would create an empty one. A
-     * backup or a recovery would take that for the member's own, and it would hide files that are put back.
+     * Refuses to start a member whose whole log is lost. Call it before opening the log, because opening would create
+     * an empty log. A backup or a recovery would mistake that empty log for the member's real log, and it would hide
+     * the original files if an operator puts them back.
      *
      * @param coveredIndex the last entry in the state or the newest snapshot
      */

@@ -166,7 +166,9 @@ final class SyncWatermark implements AutoCloseable {
             file.write(memory.array(), from, to - from);
         }
 
-        /** A full copy-on-write file system refuses even this write. The file then keeps a lower index, which is safe. */
+        /**
+         * A full copy-on-write file system refuses even this write. The file then keeps a lower index, which is safe.
+         */
         synchronized void tryWrite(int from, int to) {
             try {
                 write(from, to);

@@ -50,7 +50,10 @@ public final class SnapshotCoordinator {
                 context.config().cluster().id(), context.config().me().memberId());
     }
 
-    /** This member's place among all, from 0 to below 1, by which they take their snapshots at different times. */
+    /**
+     * Returns this member's position among all members, ordered by id, as a fraction from 0 to just below 1. For
+     * example, three members get 0, 1/3 and 2/3. The members use it to take their snapshots at different times.
+     */
     public double phase() {
         List<PeerMember> members = context.view().members().members();
         long self = context.config().me().memberId();
@@ -107,9 +110,10 @@ public final class SnapshotCoordinator {
 
     /**
      * Makes the leader send a snapshot to the next member that needs the first entry of the log. A joining member
-     * refuses that entry, because the founders may have started from a state that it doesn't have, such as a restored
-     * backup. This method saves two snapshots, because a snapshot truncates the log only up to the previous one. The
-     * second truncates it up to the first, even without new entries.
+     * refuses that entry, because the initial members may have started from a state that it doesn't have, such as a
+     * restored backup. The leader sends a snapshot only if it has truncated its log, and saving a snapshot truncates
+     * the log only up to the previous snapshot. This method therefore saves two snapshots. The second truncates the log
+     * up to the first, even if there are no new entries.
      */
     public CompletableFuture<Void> offer() {
         return save().thenCompose(first ->
@@ -117,14 +121,18 @@ public final class SnapshotCoordinator {
     }
 
     /**
-     * Replaces the newest snapshot, if there is one, because its links keep old files of the state on disk. It never
-     * fails: JRaft declines only while it stops, or saves or installs another snapshot.
+     * Replaces the newest snapshot, if there is one, because its hard links keep old files of the state on disk. The
+     * future never fails: JRaft declines the request only while it is stopping, or while it is saving or installing
+     * another snapshot.
      */
     public CompletableFuture<Void> renew() {
         return hasAny() ? save().exceptionally(declined -> null) : CompletableFuture.completedFuture(null);
     }
 
-    /** Returns the number and the sizes of the newest snapshot's files; none if it is just being replaced. Reads the disk. */
+    /**
+     * Returns the number and the sizes of the newest snapshot's files; none if it is just being replaced. Reads the
+     * disk.
+     */
     public LongSummaryStatistics newestFiles() {
         try {
             Optional<Path> newest = newest();

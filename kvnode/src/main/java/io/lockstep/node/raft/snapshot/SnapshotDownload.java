@@ -124,7 +124,7 @@ public final class SnapshotDownload {
         SnapshotFiles.syncAll(directory);
     }
 
-    /** Waits as the log does, because a failed write stops the node. */
+    /** Waits for free disk space, as writes to the log do. A failed write would stop the node. */
     private void awaitSpace(long bytes) {
         Path snapshots = directory.resolve("..").normalize();
         for (int pauses = 0; !FreeSpace.fits(snapshots, bytes); pauses++) {
@@ -164,7 +164,10 @@ public final class SnapshotDownload {
         }
     }
 
-    /** Deletes all other files. Those of an unfinished save are links to the live state, and must never be written. */
+    /**
+     * Deletes all files except those that this download can resume. The files of an unfinished local snapshot are hard
+     * links to the live state, so they must never be written to.
+     */
     private void keepOnly(List<SnapshotFile> wanted) throws IOException {
         Set<Path> kept = new HashSet<>();
         wanted.stream().filter(filesOf(directory)::contains).map(this::pathOf).forEach(kept::add);
@@ -176,8 +179,8 @@ public final class SnapshotDownload {
     }
 
     /**
-     * Reuses the files of this member's newest snapshot. If its transfer took so long that the leader has truncated the
-     * log meanwhile, the next one carries only what has changed.
+     * Reuses the unchanged files of this member's newest snapshot. If the download of that snapshot took so long that
+     * the leader has truncated its log in the meantime, the next download transfers only the files that have changed.
      */
     private void linkUnchanged(List<SnapshotFile> wanted) {
         try {

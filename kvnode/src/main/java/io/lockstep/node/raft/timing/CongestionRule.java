@@ -47,7 +47,10 @@ public final class CongestionRule {
         evidenceNanos = heartbeatNanos;
     }
 
-    /** Any AppendEntries without entries counts. A leader sends one first in each term, and after each failure. */
+    /**
+     * Records a heartbeat. Any AppendEntries request without entries counts as one. A leader sends such a request at
+     * the start of each term, and after each failure.
+     */
     public synchronized void onHeartbeat(long nowNanos) {
         heartbeatNanos = nowNanos;
     }
@@ -72,7 +75,10 @@ public final class CongestionRule {
         onEvidence(true, nowNanos);
     }
 
-    /** Evidence counts only on a link with heartbeats, and so not between two followers. */
+    /**
+     * Records evidence of congestion. Evidence counts only on a link that carries heartbeats, which excludes a link
+     * between two followers.
+     */
     private void onEvidence(boolean lasts, long nowNanos) {
         if (nowNanos - heartbeatNanos < memoryNanos) {
             isLasting = lasts;

@@ -13,7 +13,10 @@ public final class CpuPressure {
     /** A member is short of CPU if it loses this much of its time. */
     public static final int SHORT_PERCENT = 20;
 
-    /** Larger batches relieve a member. That alone must not end them at once. */
+    /**
+     * For how long a shortage is still assumed after it was last measured. A shortage leads to larger batches, which
+     * reduce the load. That relief alone must not immediately switch the larger batches off again.
+     */
     private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Written by the event loop, like the next field. */
@@ -55,12 +58,18 @@ public final class CpuPressure {
         return own.nanos(System.nanoTime());
     }
 
-    /** The same for a response of this peer, which may be late for its own reasons. */
+    /**
+     * By how much this member extends its timeout for a response from the given peer. The peer may be short of CPU too,
+     * so the larger of the two lost times is used.
+     */
     public long extensionNanos(long memberId) {
         return Math.max(extensionNanos(), LostTime.nanosAt(reported.getOrDefault(memberId, 0)));
     }
 
-    /** Returns a timer's interval in the time that this member has had, which makes it up to four times as long. */
+    /**
+     * Stretches a timer's interval to make up for the time that this member loses, by a factor of at most four. For
+     * example, if the member loses half of its time, 100 ms becomes 200 ms.
+     */
     public long stretched(long millis) {
         return millis + millis * LostTime.nanosAt(percent()) / TimeUnit.SECONDS.toNanos(1);
     }

@@ -19,7 +19,10 @@ public final class LongStepDetector {
         this.steps = steps;
     }
 
-    /** Returns whether the step of the last tick still runs and uses the CPU. Without a CPU clock, running is enough. */
+    /**
+     * Returns whether the step that was running at the last tick is still running and has used CPU time. If the JVM
+     * can't measure a thread's CPU time, it is enough that the step is still running.
+     */
     public boolean tick() {
         long counter = steps.stepCounter();
         boolean lasts = counter == lastCounter && StepTracker.isBusy(counter);

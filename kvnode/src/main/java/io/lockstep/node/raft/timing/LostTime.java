@@ -22,7 +22,10 @@ public record LostTime(long probedNanos, long dueNanos, long recentNanos, double
     /** The period in which Linux grants a container its CPU time, by default. */
     public static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Neither interval divides the period, or the probes could miss all its pauses. */
+    /**
+     * Neither this interval nor the next is a divisor of the period. Otherwise the probes could always fall between the
+     * pauses.
+     */
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(17);
 
     private static final long CALM_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(137);

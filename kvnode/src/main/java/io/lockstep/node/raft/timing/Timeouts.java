@@ -42,7 +42,10 @@ public final class Timeouts {
     public interface Signals {
         List<Long> otherVoters();
 
-        /** The time that this member or that peer has recently lost for lack of CPU. For the id 0, only this member counts. */
+        /**
+         * The time that this member or that peer has recently lost for lack of CPU. For the id 0, only this member
+         * counts.
+         */
         long lostNanos(long peerId);
 
         /** The verdict of the {@link CongestionRule} on the link to a leader. */
@@ -63,7 +66,12 @@ public final class Timeouts {
         this.signals = signals;
     }
 
-    /** @param leaderId 0 if this member follows nobody. That gives the plain timeout, which JRaft also uses for a transfer */
+    /**
+     * Returns how long a follower waits for its silent leader.
+     *
+     * @param leaderId 0 if this member follows nobody. The result is then the unextended election timeout, which JRaft
+     *     also uses as the time limit of a leadership transfer
+     */
     public long leaderSilenceNanos(long leaderId) {
         if (leaderId == 0) {
             return timeoutNanos;
@@ -72,7 +80,10 @@ public final class Timeouts {
         return timeoutNanos + Math.max(signals.lostNanos(leaderId), forCongestion);
     }
 
-    /** It is shorter than the followers' timeout, so that the leader has usually stepped down before they replace it. */
+    /**
+     * Returns how long a leader waits for a silent majority before it steps down. This is shorter than the followers'
+     * timeout, so that the leader has usually stepped down before they replace it.
+     */
     public long majoritySilenceNanos() {
         List<Long> voters = signals.otherVoters();
         int congested = 0;
@@ -92,8 +103,11 @@ public final class Timeouts {
     }
 
     /**
-     * An election takes as long as the candidate and the voters need to sync their votes. If that exceeded a fixed timeout, each new term
-     * would discard the work of the one before, and nobody would ever win. A member expects the others' disks to be as slow as its own.
+     * Returns the timeout of an election. An election takes as long as the candidate and the voters need to sync their
+     * votes. If that took longer than a fixed timeout, each new term would discard the work of the previous term, and
+     * no candidate would ever win. The timeout therefore doubles with each failed term. This member also adds the
+     * duration of its own write, because it assumes that the other disks are equally slow. For example, with an
+     * election timeout of 1 s, two failed terms and a write of 500 ms give 4.5 s.
      *
      * @param failedTerms how many terms in a row have ended without a leader
      * @param voteWriteMillis how long this member has just needed to store its term and vote

@@ -58,7 +58,7 @@ final class AddressRotation {
         hasFailed = false;
     }
 
-    /** Notes that the current address does not answer, or that somebody else does there. */
+    /** Records that the current address does not respond, or that a different server responds at it. */
     void onFailure() {
         hasFailed = true;
     }

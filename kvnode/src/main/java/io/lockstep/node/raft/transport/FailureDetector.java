@@ -20,7 +20,10 @@ final class FailureDetector {
     enum Demand {
         NONE,
         NORMAL,
-        /** A vote or a heartbeat. To speed up a failover, the silence before the ping counts for up to half the timeout. */
+        /**
+         * A vote or a heartbeat is waiting. To speed up a failover, the silence before the ping counts towards the
+         * timeout too, up to half of the timeout.
+         */
         URGENT
     }
 

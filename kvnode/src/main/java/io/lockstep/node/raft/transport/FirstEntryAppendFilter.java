@@ -17,9 +17,10 @@ import java.util.function.LongSupplier;
  */
 public record FirstEntryAppendFilter(BooleanSupplier needsSnapshot, LongSupplier snapshotIndex) {
     /**
-     * Drops the entries that the snapshot covers. Such a request may arrive after a snapshot, and it passes JRaft's
-     * check of the previous entry. JRaft would treat each entry that it has truncated as a conflict, and append all of
-     * them again. A refusal would not help, since the leader would repeat the request.
+     * Removes from the request the entries that the snapshot already covers. A request that begins with the first entry
+     * may arrive after a snapshot was installed, and it still passes JRaft's check of the previous entry. JRaft would
+     * treat each entry that it has already truncated as a conflict, and append all of them again. Refusing the request
+     * would not help, because the leader would resend it.
      */
     AppendEntriesRequest afterSnapshot(AppendEntriesRequest request) {
         long covered = snapshotIndex.getAsLong();

@@ -117,7 +117,10 @@ final class Handshake {
         return null;
     }
 
-    /** Returns the valid addresses that the sender advertises, so that a member can be reached before the list has its new address. */
+    /**
+     * Returns the valid addresses that the sender advertises, so that a member can be reached before the list has its
+     * new address.
+     */
     static List<PeerAddress> advertisedIn(Hello hello) {
         List<PeerAddress> valid = new ArrayList<>();
         for (String address : Iterables.limit(hello.getAdvertisedList(), PeerRoute.MAX_ADDRESSES)) {

@@ -12,7 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * progress.
  */
 final class InboundMeter {
-    /** More than the pings of one tick, and less than one HTTP/2 frame of a large message. */
+    /**
+     * The number of bytes that counts as progress. It is more than the pings of one tick, and less than one HTTP/2
+     * frame of a large message.
+     */
     private static final int MIN_BYTES = 1 << 10;
 
     private static final Context.Key<InboundMeter> OF_CALL = Context.key("inbound-meter");

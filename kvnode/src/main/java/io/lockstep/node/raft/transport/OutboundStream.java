@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutboundStream {
     /**
-     * Releases before 0.6.0 acknowledge no data. A frame to them counts as making progress for one second for each this
-     * many bytes, which suits links of 1 Mbit/s or more.
+     * Releases before 0.6.0 do not acknowledge data. A frame that is sent to such a peer is assumed to make progress
+     * for as long as it would take at this rate. The assumption suits links of 1 Mbit/s or more.
      */
     private static final int ASSUMED_BYTES_PER_SECOND = 100_000;
 
@@ -105,7 +105,9 @@ final class OutboundStream {
     /** Whether the peer has given a sign of life. Set by the event loop and the timer, cleared by the timer. */
     private final AtomicBoolean heard = new AtomicBoolean();
 
-    /** When the last response or acknowledgement arrived. The event loop writes it and the next two, the timer reads. */
+    /**
+     * When the last response or acknowledgement arrived. The event loop writes it and the next two, the timer reads.
+     */
     private volatile long answeredNanos = System.nanoTime();
 
     /** The newest AppendEntries that was answered. Those are answered in order, so an older one in flight is lost. */
@@ -113,13 +115,16 @@ final class OutboundStream {
 
     private volatile boolean peerAcknowledges;
 
-    /** Whether the peer has acknowledged data, or answered a large request. Written by the event loop, read by the timer. */
+    /**
+     * Whether the peer has acknowledged data, or answered a large request. Written by the event loop, read by the
+     * timer.
+     */
     private volatile boolean hasDeliveredLarge;
 
     /** When the peer last acknowledged data. Written by the event loop, read by the watchdog. */
     private volatile long acknowledgedNanos = answeredNanos;
 
-    /** Until this time the handshake shows that small packets pass. */
+    /** Until this time, the stream counts as new: its recent handshake proves that small packets get through. */
     private final long freshUntilNanos;
 
     /** Guarded by this, like the next field. */

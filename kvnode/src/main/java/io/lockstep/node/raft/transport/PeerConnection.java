@@ -124,8 +124,9 @@ final class PeerConnection {
     }
 
     /**
-     * Returns whether this dead connection proves that large packets are lost. One that has been idle may only have been
-     * forgotten by a firewall, so it counts if the one before died in the same way.
+     * Returns whether this dead connection proves that the link loses large packets. A connection that had been idle
+     * may merely have been dropped by a firewall. It therefore counts as proof only if the previous connection died in
+     * the same way.
      */
     boolean diedOfLargePackets(List<OutboundStream> streams) {
         boolean before = diedAtFirstLarge;
@@ -138,8 +139,8 @@ final class PeerConnection {
     }
 
     /**
-     * Returns whether a handshake has timed out. If so, it doubles the timeout, or an overloaded machine could never
-     * connect.
+     * Returns whether a handshake has timed out. If so, the timeout for the next attempt is doubled, because otherwise
+     * an overloaded machine might never manage to connect.
      */
     boolean givesUpHandshake(List<OutboundStream> streams) {
         Phase current = phaseOf(streams);

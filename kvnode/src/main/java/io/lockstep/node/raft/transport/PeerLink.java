@@ -95,7 +95,10 @@ final class PeerLink implements OutboundStream.Owner {
     private boolean closed;
     private boolean hasLostLargePackets;
 
-    /** The stream of entries that was ended on purpose. The link stays usable until its successor opens or fails. */
+    /**
+     * The stream for entries that was closed on purpose, to be replaced. The link counts as usable until the new stream
+     * has opened or failed.
+     */
     private @Nullable OutboundStream replaced;
     /** Whether a test had partitioned the peer at the last tick. Timer thread only. */
     private boolean cut;
@@ -258,7 +261,10 @@ final class PeerLink implements OutboundStream.Owner {
         takeWrongChannels().forEach(ManagedChannel::shutdownNow);
     }
 
-    /** The control connection decides whether an address works. While TLS is optional, it must have failed with and without. */
+    /**
+     * Records a failure to connect. Only the control connection determines whether an address works. While TLS is
+     * optional, the address is given up only after that connection has failed both with and without TLS.
+     */
     private synchronized void noteFailure(PeerConnection connection) {
         if (connection == control && (!mayBePlain() || control.isPlain() || !control.hasFailed())) {
             addresses.onFailure();
@@ -308,8 +314,8 @@ final class PeerLink implements OutboundStream.Owner {
     }
 
     /**
-     * Judges each connection by what arrives on it. But connections often die together, so while one keeps a request
-     * waiting in silence, the idle ones are pinged too.
+     * Drops the dead connections. Each connection is judged only by what arrives on it. However, connections often die
+     * together, so while a request is waiting on a silent connection, the idle connections are pinged too.
      */
     private void dropDead() {
         boolean checksAll =
@@ -358,8 +364,9 @@ final class PeerLink implements OutboundStream.Owner {
     }
 
     /**
-     * Removes the channels that failed to connect while TLS is optional, and unused ones without TLS once it no longer is. Their next
-     * attempt switches TLS on or off.
+     * Removes the channels that use the wrong TLS mode, so that the next attempt uses the other mode. While TLS is
+     * optional, these are the channels that failed to connect. Once TLS is required, they are the unused channels
+     * without TLS.
      */
     private synchronized List<ManagedChannel> takeWrongChannels() {
         List<PeerConnection> failed = connections.stream()

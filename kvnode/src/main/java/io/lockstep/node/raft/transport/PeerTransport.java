@@ -250,7 +250,10 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** Returns for how long a peer has sent no part of a request; {@link Long#MAX_VALUE} if it is disconnected or cut off. */
+    /**
+     * Returns for how long a peer has sent no part of a request; {@link Long#MAX_VALUE} if it is disconnected or cut
+     * off.
+     */
     public long silentNanos(long memberId) {
         return config.port().linkFaults().isOpen(memberId)
                 ? server.silentNanos(memberId).orElse(Long.MAX_VALUE)
@@ -268,7 +271,7 @@ public final class PeerTransport implements AutoCloseable {
         return timeouts;
     }
 
-    /** Says whose silence counts against a leader's majority. */
+    /** Sets the other voters. Their responses determine whether a leader is still in contact with a majority. */
     public void setOtherVoters(List<Long> memberIds) {
         signals.setOtherVoters(memberIds);
     }

@@ -22,7 +22,11 @@ public final class RaftNodeOptions extends NodeOptions {
         return transport;
     }
 
-    /** A starting node derives the intervals of its timers from this, and a leader the limit of a transfer. Neither follows anybody. */
+    /**
+     * Returns the election timeout, extended for the leader that this member follows. JRaft also uses this value for
+     * the timer intervals of a starting node, and for the time limit of a leadership transfer. In both cases the member
+     * follows nobody, so JRaft gets the unextended timeout.
+     */
     @Override
     public int getElectionTimeoutMs() {
         return (int) TimeUnit.NANOSECONDS.toMillis(transport.timeouts().leaderSilenceNanos(transport.followedId()));

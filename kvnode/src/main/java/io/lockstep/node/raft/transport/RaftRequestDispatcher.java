@@ -127,12 +127,18 @@ public final class RaftRequestDispatcher extends RaftService {
         return heard.term() == durableTerm.getAsLong() ? heard.leaderId() : 0;
     }
 
-    /** Keeps requests off the event loop while this holds for their term. Call it before requests are served. */
+    /**
+     * Sets the condition, tested on a request's term, under which the request must not run on the event loop. Call it
+     * before requests are served.
+     */
     public void leaveLoopIf(LongPredicate waitsForDisk) {
         this.waitsForDisk = waitsForDisk;
     }
 
-    /** Refuses entries while this holds for the size of the queued ones. Call it before requests are served. */
+    /**
+     * Sets the condition, tested on the total size of the queued requests, under which new entries are refused. Call it
+     * before requests are served.
+     */
     public void refuseEntriesIf(LongPredicate isBacklogFull) {
         this.isBacklogFull = isBacklogFull;
     }

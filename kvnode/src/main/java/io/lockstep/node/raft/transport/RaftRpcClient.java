@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftRpcClient implements RpcClient {
     /**
-     * How many election timeouts a vote or pre-vote may take, where JRaft allows one. A voter syncs its disk first, perhaps
-     * behind another vote. Waiting costs nothing: JRaft ignores the answers of past terms, and a ping finds a dead
-     * connection.
+     * How many election timeouts a request for a vote or pre-vote may take; JRaft itself allows only one. A voter must
+     * sync its disk before it responds, possibly after syncing another vote. Waiting longer does no harm, because JRaft
+     * ignores responses from past terms, and pings detect a dead connection.
      */
     private static final int VOTE_TIMEOUTS = 60;
 
@@ -151,8 +151,9 @@ final class RaftRpcClient implements RpcClient {
     }
 
     /**
-     * Moves a response with a newer term off the event loop, because JRaft syncs that term on the calling thread. It also
-     * discards the entries that still wait for the link: the peer would reject them, and they delay the new leader's.
+     * Moves a response with a newer term off the event loop, because JRaft syncs that term on the calling thread. It
+     * also discards the entries that still wait for the link: the peer would reject them, and they delay the new
+     * leader's.
      */
     private static PendingRequest.Callback offLoopIfDeposed(
             PendingRequest.Callback callback, long term, PeerLink link, Executor workers) {

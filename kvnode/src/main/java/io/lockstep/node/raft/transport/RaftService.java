@@ -14,7 +14,7 @@ public abstract class RaftService implements AutoCloseable {
     /** Whether this member leads. It waits for neither a lock nor the apply thread. */
     abstract boolean leads();
 
-    /** The member that this one has heard leading in its current term; 0 if there is none. */
+    /** Returns the id of the leader that this member has heard from in its current term, or 0 if there is none. */
     abstract long followedId();
 
     @Override

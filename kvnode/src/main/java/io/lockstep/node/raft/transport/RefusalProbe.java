@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
  * their backend only after they have received data. A timeout or an unknown host does not count as a refusal.
  */
 final class RefusalProbe {
-    /** One connection alone may fall victim to the reset that has ended the peer's streams. */
+    /**
+     * How many connections must be refused. A single refusal is not enough, because it may have been caused by the same
+     * reset that ended the peer's streams.
+     */
     private static final int REFUSALS = 2;
 
     private final EventLoops loops;
@@ -60,7 +63,10 @@ final class RefusalProbe {
         isClosed = true;
     }
 
-    /** A port with TLS would hang up on any other first bytes. */
+    /**
+     * Returns a TLS ClientHello. A healthy port with TLS would close the connection if it received any other bytes
+     * first.
+     */
     private static byte[] clientHello(PortTlsContexts tls) {
         SSLEngine engine = tls.client().newEngine(ByteBufAllocator.DEFAULT);
         try {
@@ -108,7 +114,10 @@ final class RefusalProbe {
                 .whenComplete((result, failure) -> connecting.channel().close());
     }
 
-    /** gRPC follows the JVM's settings for HTTPS proxies. A direct connection may then be refused although the peer lives. */
+    /**
+     * gRPC follows the JVM's settings for HTTPS proxies. A direct connection may then be refused although the peer
+     * lives.
+     */
     private static boolean needsProxy(PeerAddress peer) {
         ProxySelector selector = ProxySelector.getDefault();
         return selector != null

@@ -26,8 +26,8 @@ public final class ReplicationProgress {
     private volatile Match matched = new Match(0, 0);
 
     /**
-     * The peer has all that was committed at this time, which begins in the distant past. Written by the threads that
-     * handle responses, read by {@code MembershipReconciler}.
+     * The peer has every entry that was committed at this time. The initial value is in the distant past. Written by
+     * the threads that handle responses, read by {@code MembershipReconciler}.
      */
     private volatile long currentAtNanos = System.nanoTime() - Long.MAX_VALUE / 2;
 

@@ -29,7 +29,10 @@ public final class StalledMemberFilter {
                 : fromElections && request instanceof RpcRequests.RequestVoteRequest;
     }
 
-    /** Followers would take acknowledged calls without heartbeats for congestion, and delay their election. */
+    /**
+     * Whether to acknowledge data that arrives on this lane. A leader that has stopped sending heartbeats must not
+     * acknowledge calls, because its followers would mistake that for congestion and delay their election.
+     */
     boolean acknowledges(Lane lane) {
         return lane == Lane.APPEND || !fromLeading;
     }
