@@ -44,6 +44,10 @@ final class ConnectionMemoryLimit {
         open--;
     }
 
+    synchronized long open() {
+        return open;
+    }
+
     synchronized long refused() {
         return refused;
     }

@@ -70,6 +70,11 @@ public final class EventLoops implements AutoCloseable {
         return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
     }
 
+    /** Returns how many accepted connections are open. */
+    public long openConnections() {
+        return memory.open();
+    }
+
     /** Returns how many connections were closed on arrival for lack of file descriptors or heap. */
     public long refusedConnections() {
         return files.refused() + memory.refused();

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /** Connects the renewal and the ages of leases with the Raft group and the replicated state. */
 record LeaseClusterAdapter(
@@ -28,6 +29,7 @@ record LeaseClusterAdapter(
         ReadGate gate,
         SiteLeadershipGuard guard,
         ConnectingClients connecting,
+        LongSupplier openConnections,
         long memberId)
         implements LeaseCluster {
     @Override
@@ -51,6 +53,7 @@ record LeaseClusterAdapter(
 
     @Override
     public boolean hasWaitingCrowd(long nowNanos) {
+        connecting.onOpenConnections(openConnections.getAsLong(), nowNanos);
         return connecting.isCrowd(nowNanos);
     }
 

@@ -130,7 +130,13 @@ final class ReplicationStage {
         proposer.start(group.sender());
 
         LeaseCluster cluster = new LeaseClusterAdapter(
-                group, storage.state, gate, leadershipGuard, context.admission().connectingClients(), memberId);
+                group,
+                storage.state,
+                gate,
+                leadershipGuard,
+                context.admission().connectingClients(),
+                clientLoops::openConnections,
+                memberId);
         leaseAges = new LeaseAgeSync(storage.leaseClock, cluster, config.heartbeatInterval(), startNanos);
         renewals = new RenewalForwarder(cluster, submitter::renew);
         group.messenger().handle(LeaseAgeSync.KIND, (from, payload) -> leaseAges.answer(System.nanoTime()));

@@ -24,7 +24,7 @@ public interface LeaseCluster {
     /** How many other voters have answered this member in the last seconds. */
     int reachableVoters();
 
-    /** Whether many clients are queued for handshakes or log-ins at this member. */
+    /** Whether a crowd of clients is connecting to this member, or logging in. Call it on every tick. */
     boolean hasWaitingCrowd(long nowNanos);
 
     /** Sends all other members a notice without a payload. It may be lost. */

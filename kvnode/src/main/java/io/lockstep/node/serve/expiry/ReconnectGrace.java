@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * server's own queues.
  *
  * <p><b>Rule.</b> A grace period is possible only during the two minutes after a voter became unreachable or reachable
- * again. During that time, no lease expires while many clients are waiting in those queues at any member. The grace
+ * again. During that time, no lease expires while many clients are connecting or waiting in those queues at any member. The grace
  * period also continues in two other cases:
  *
  * <ul>

@@ -28,6 +28,25 @@ class ConnectingClientsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"20, 0, true", "5, 0, false", "150, 150, false"})
+    void crowd_isAlsoAQuickRiseOfOpenConnections_butNoTurnover(int openedPerTick, int closedPerTick, boolean crowd) {
+        ConnectingClients connecting = new ConnectingClients();
+        long open = 5_000;
+        boolean noticed = false;
+        for (long millis = 0; millis < 10_000; millis += 100) {
+            open += openedPerTick - closedPerTick;
+            for (int i = 0; i < openedPerTick; i++) {
+                connecting.onWaitEnded(0, MILLISECONDS.toNanos(millis));
+            }
+            connecting.onOpenConnections(open, MILLISECONDS.toNanos(millis));
+            noticed |= connecting.isCrowd(MILLISECONDS.toNanos(millis));
+        }
+
+        assertThat(noticed).isEqualTo(crowd);
+        assertThat(connecting.isCrowd(MILLISECONDS.toNanos(11_000))).isFalse();
+    }
+
+    @ParameterizedTest
     @CsvSource({"10, 5000, true", "100, 5000, false", "10, 11000, false"})
     void crowd_goesOnForAWhile_ifManyClientsLogInWithoutWaiting(long gapMillis, long untilMillis, boolean crowd) {
         ConnectingClients connecting = new ConnectingClients();
