@@ -46,6 +46,11 @@ final class LargeDatasetCommand extends ClusterBenchCommand {
     @Option(names = "--seconds", paramLabel = "S", description = "Measured time of each load, after as long a warm-up.")
     int seconds = 15;
 
+    @Option(
+            names = "--compressible",
+            description = "Write values that compress to about a third, much like the objects of Kubernetes.")
+    boolean compressible;
+
     @Override
     boolean measure() throws IOException, InterruptedException {
         List<LoadSpec> fills =
@@ -63,8 +68,14 @@ final class LargeDatasetCommand extends ClusterBenchCommand {
     }
 
     private LoadSpec load(WorkloadMix mix, int keys) {
-        return checked(() ->
-                new LoadSpec(mix, CLIENTS, 0, seconds, seconds, new LoadSpec.KeySpec(keys, false, VALUE_BYTES), keys));
+        return checked(() -> new LoadSpec(
+                mix,
+                CLIENTS,
+                0,
+                seconds,
+                seconds,
+                new LoadSpec.KeySpec(keys, false, VALUE_BYTES).withCompressibleValues(compressible),
+                keys));
     }
 
     private void fill(LoopbackCluster cluster, LoadSpec load, int from) throws IOException, InterruptedException {

@@ -43,7 +43,7 @@ public record LoadSpec(
 
     /** Returns this load on keys with another prefix. */
     public LoadSpec below(String prefix) {
-        KeySpec moved = new KeySpec(keys.count(), keys.zipf(), keys.valueBytes(), prefix);
+        KeySpec moved = new KeySpec(keys.count(), keys.zipf(), keys.valueBytes(), prefix, keys.compressible());
         return new LoadSpec(mix, clients, ratePerSecond, warmupSeconds, seconds, moved, seed);
     }
 
@@ -70,8 +70,8 @@ public record LoadSpec(
         return clients == 1 ? "one client" : clients + " clients";
     }
 
-    /** The number of keys, their distribution, the size of their values, and their prefix, which is ASCII. */
-    public record KeySpec(int count, boolean zipf, int valueBytes, String prefix) {
+    /** The number of keys, their distribution, the size of their values, their prefix (ASCII), and whether the values compress. */
+    public record KeySpec(int count, boolean zipf, int valueBytes, String prefix, boolean compressible) {
         public static final int MAX_COUNT = 10_000_000;
         public static final int MAX_VALUE_BYTES = 1 << 20;
 
@@ -83,9 +83,18 @@ public record LoadSpec(
             within("value size", valueBytes, 0, MAX_VALUE_BYTES);
         }
 
+        /** Uses values that don't compress. */
+        public KeySpec(int count, boolean zipf, int valueBytes, String prefix) {
+            this(count, zipf, valueBytes, prefix, false);
+        }
+
         /** Uses the default prefix. */
         public KeySpec(int count, boolean zipf, int valueBytes) {
             this(count, zipf, valueBytes, PREFIX);
+        }
+
+        public KeySpec withCompressibleValues(boolean wanted) {
+            return new KeySpec(count, zipf, valueBytes, prefix, wanted);
         }
 
         /** Returns the key with this number and the default prefix. */

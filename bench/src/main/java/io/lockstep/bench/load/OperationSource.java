@@ -21,15 +21,12 @@ final class OperationSource {
     private static final int RANGE_KEYS = 100;
     private static final int LIST_KEYS = 500;
 
-    /** Values are pieces of this much random data, so that generating them does not distort the measurement. */
-    private static final int NOISE_BYTES = 4 << 20;
-
     private final WorkloadMix mix;
     private final SplittableRandom random;
     private final KeyPicker keys;
     private final int keyCount;
     private final String prefix;
-    private final ByteString noise;
+    private final ValuePool values;
     private final int valueBytes;
     /**
      * The last modRevision seen of each key, for compare-and-set. All event loops read and write it. An outdated value
@@ -37,7 +34,7 @@ final class OperationSource {
      */
     private final AtomicLongArray known;
 
-    private record Tables(KeyPicker.Zipf zipf, AtomicLongArray known, ByteString noise) {}
+    private record Tables(KeyPicker.Zipf zipf, AtomicLongArray known, ValuePool values) {}
 
     private OperationSource(LoadSpec spec, SplittableRandom random, Tables shared) {
         this.mix = spec.mix();
@@ -46,7 +43,7 @@ final class OperationSource {
         this.prefix = spec.keys().prefix();
         this.keys = new KeyPicker(
                 random.split(), keyCount, shared.zipf(), !spec.keys().zipf());
-        this.noise = shared.noise();
+        this.values = shared.values();
         this.valueBytes = spec.keys().valueBytes();
         this.known = shared.known();
     }
@@ -57,9 +54,8 @@ final class OperationSource {
         AtomicLongArray known = new AtomicLongArray(
                 spec.mix() == WorkloadMix.TXN_CAS ? spec.keys().count() : 0);
         SplittableRandom random = new SplittableRandom(spec.seed());
-        byte[] noise = new byte[NOISE_BYTES];
-        random.nextBytes(noise);
-        Tables shared = new Tables(zipf, known, ByteString.copyFrom(noise));
+        Tables shared =
+                new Tables(zipf, known, new ValuePool(random, spec.keys().compressible()));
         List<OperationSource> sources = new ArrayList<>(clients);
         for (int i = 0; i < clients; i++) {
             sources.add(new OperationSource(spec, random.split(), shared));
@@ -160,7 +156,6 @@ final class OperationSource {
     }
 
     private ByteString value() {
-        int from = random.nextInt(NOISE_BYTES - valueBytes);
-        return noise.substring(from, from + valueBytes);
+        return values.value(random, valueBytes);
     }
 }
