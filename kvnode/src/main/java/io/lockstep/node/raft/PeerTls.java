@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The TLS settings of the peer port. The certificate and key files are reloaded when they change.
+ * The TLS settings of the peer port. The files that the settings name are reloaded when they change.
  *
  * @param optional whether incoming and outgoing connections without TLS are allowed too. This is used while the members
  *     switch to TLS

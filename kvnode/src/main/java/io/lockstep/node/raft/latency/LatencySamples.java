@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * <p>This class has no clock or I/O.
  */
 final class LatencySamples {
-    /** Each reported value is computed from this many of the newest samples. */
+    /** A reported sync time, round-trip time or CPU wait is computed from this many of the newest samples. */
     static final int WINDOW = 5;
 
     static final int MIN_SAMPLES = 3;

@@ -7,19 +7,20 @@ import java.util.function.LongPredicate;
  * Requests a snapshot once enough of the log has been applied since the last snapshot. The apply thread reports each
  * entry and its size to this class.
  *
- * <p><b>Problem.</b> Saving a snapshot truncates the log up to the previous snapshot. A member that is still catching
- * up by way of an earlier snapshot may then find that the entries it needs next are gone, so it needs another snapshot.
- * This repeats forever if installing a snapshot takes longer than the leader needs to write the log between two
- * snapshots.
+ * <p><b>Problem.</b> Saving a snapshot truncates the log up to the previous snapshot. A member that has not reached
+ * that previous snapshot's index yet, for example because it is still installing an even older snapshot, may then find
+ * that the entries it needs next are gone. In that case it needs another snapshot. This can repeat forever if
+ * installing a snapshot takes longer than the leader needs to write the log between two snapshots.
  *
- * <p><b>Rule.</b> The leader delays the next snapshot while any member is still catching up to the newest snapshot. The
- * delay ends at the latest when the log has grown to {@link #MAX_DELAY_FACTOR} times its usual length.
+ * <p><b>Rule.</b> The leader delays the next snapshot while any connected member has not reached the index of the
+ * newest snapshot. The delay ends at the latest when the log since the newest snapshot has grown to
+ * {@link #MAX_DELAY_FACTOR} times its usual length.
  *
  * <p><b>Staggering.</b> A member applies no entries while it creates a checkpoint. Since all members count the same
- * entries, they would all pause at the same moment. To prevent that, each member shortens its first interval after a
+ * entries, they would all pause at the same moment. To prevent that, each member multiplies its first interval after a
  * start, or after installing a snapshot, by a different factor. For example, three members use 100 %, 79 % and 63 % of
- * the normal interval. The factors are irrational, so that the resulting offsets never add up to a whole number of
- * intervals.
+ * the normal interval. The member with the lowest id keeps the full interval. The other factors are irrational, so that
+ * repeated offsets never add up to a whole number of intervals.
  */
 public final class SnapshotTrigger {
     static final int MAX_DELAY_FACTOR = 10;
@@ -40,7 +41,7 @@ public final class SnapshotTrigger {
     /** The share of the limits at which the next snapshot is due. */
     private double share = 1;
 
-    /** @param awaited tests whether a member is still catching up to an index, and so needs the log after it */
+    /** @param awaited tests whether this member is the leader and a connected member has not reached an index yet */
     SnapshotTrigger(RaftLimits limits, LongPredicate awaited, Runnable request) {
         this.limits = limits;
         this.awaited = awaited;

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how long this member waits before it gives up on another member. All timeouts between members are computed
- * here.
+ * Decides how long this member waits before it gives up on another member. All such timeouts are computed here.
  *
  * <p>The table lists the timeouts for the default election timeout of 1 s, and the causes that extend them. The number
- * in parentheses is the most that a cause can add. If two extensions apply, only the longer one is added.
+ * in parentheses is the most that a cause can add. If both lost CPU time and congestion apply, only the longer
+ * extension is added.
  *
  * <pre>
  * who waits          for what               timeout   extended by
@@ -107,7 +107,8 @@ public final class Timeouts {
      * votes. If that took longer than a fixed timeout, each new term would discard the work of the previous term, and
      * no candidate would ever win. The timeout therefore doubles with each failed term. This member also adds the
      * duration of its own write, because it assumes that the other disks are equally slow. For example, with an
-     * election timeout of 1 s, two failed terms and a write of 500 ms give 4.5 s.
+     * election timeout of 1 s, two failed terms and a write of 500 ms give 4.5 s. The result is at most 8 s, or twice
+     * the election timeout if that is longer.
      *
      * @param failedTerms how many terms in a row have ended without a leader
      * @param voteWriteMillis how long this member has just needed to store its term and vote

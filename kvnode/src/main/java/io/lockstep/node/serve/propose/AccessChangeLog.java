@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the changes to users, roles, members and sites that this member proposes. Every change gets its own log lines,
- * which are never suppressed or summarized as a count. No rate limit is needed, because only requests from the root
- * user and from the cluster itself reach this class.
+ * Logs the changes to users, roles, members and sites that this member proposes. Log lines are never replaced by a
+ * count. No rate limit is needed, because only requests from the root user and from the cluster itself reach this
+ * class.
  *
  * <p>Any thread may call this class.
  */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the limits on pending writes.
  *
  * <p>The proposing threads add calls. The apply thread removes a call when it has the call's result. The clock thread
- * fails and removes calls that have timed out.
+ * ends and removes calls that have timed out.
  */
 final class PendingCalls {
     /** How long past its deadline an accepted write is still tracked, so that its outcome can be counted. */

@@ -43,8 +43,8 @@ final class SiteAwareReadRounds extends ReadRounds {
     /** The parts of rounds that the source has not answered, oldest first, with the times of their questions. */
     private final Map<ReadRound, Long> atSource = new LinkedHashMap<>();
     /**
-     * Decides how long reads wait for the source. The source is considered unreachable as soon as one query to it goes
-     * unanswered.
+     * Decides how long reads wait for the source. The time for which the source has been unreachable is counted from
+     * the first query that fails or times out.
      */
     private LeaderPatience sourceWait;
 

@@ -3,9 +3,9 @@ package io.lockstep.node.serve.read;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Provides the {@code StalenessBound} to reads, and keeps the bound up to date. Every round of linearizable reads
- * refreshes the bound, so this class starts a round only when there are no such reads. It starts one every 100 ms if a
- * client has asked for the bound in the last 30 s, and otherwise once a second.
+ * Provides the {@code StalenessBound} to reads, and keeps the bound up to date. Linearizable reads normally refresh the
+ * bound, so this class starts a read round only when they do not. It then starts one every 100 ms if a client has asked
+ * for the bound in the last 30 s, and otherwise once a second.
  */
 public final class StalenessBoundRefresher implements StalenessProvider {
     private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(30);

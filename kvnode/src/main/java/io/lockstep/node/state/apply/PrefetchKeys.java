@@ -48,8 +48,8 @@ final class PrefetchKeys {
     }
 
     /**
-     * Returns the compared keys and the keys of the success branch. The failure branch is skipped, because most
-     * transactions succeed, and that branch usually reads a key that was compared.
+     * Returns the compared keys and the single keys that the success branch puts or deletes. The failure branch is
+     * skipped, because most transactions succeed, and that branch usually reads a key that was compared.
      */
     private static Stream<ByteString> of(TxnRequest txn) {
         return Stream.concat(

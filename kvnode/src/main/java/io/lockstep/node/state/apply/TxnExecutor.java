@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The operations are executed, and each sees the changes of the earlier ones.
  * </ol>
  *
- * <p>With nesting, a transaction may have 390,000 operations. To save memory, their responses share one header object.
+ * <p>With nesting, a transaction may have 390,000 operations. To save memory, responses with the same revision share
+ * one header object.
  */
 @ApplyThread
 final class TxnExecutor {
