@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
  * lasts until second 8. If one of the clients renews an overdue lease at second 7, the grace period lasts until second
  * 14.
  *
- * <p><b>Why leases still expire.</b> A client cannot start the two minutes, because only a change in the reachable
- * voters starts them. No lease outlives its TTL by more than two minutes.
+ * <p><b>Why leases still expire.</b> Clients alone cannot cause a grace period, because one is possible only after the
+ * set of reachable voters has changed. No lease outlives its TTL by more than two minutes.
  *
  * <p>This class is not thread-safe, and the caller passes in the current time.
  */

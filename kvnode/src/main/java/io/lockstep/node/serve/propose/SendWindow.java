@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
  * that were in flight when the entry was sent.
  *
  * <p><b>Limit on entries.</b> If rounds are short, two entries may be in flight, and the second must be at least half
- * as large as the first. If too few commands are queued for that, they wait until the first entry is committed, and
- * then share the next entry. That wait would be too long if the members are far apart. So if the base round is 6 ms or
- * longer, the window allows one entry of any size for every 2 ms of the base round.
+ * as large as the first. If the queued commands are smaller than that together, they wait until the first entry is
+ * committed, and then share the next entry. That wait would be too long if the members are far apart. So if the base
+ * round is 6 ms or longer, the window allows one entry of any size for every 2 ms of the base round.
  *
  * <p><b>CPU shortage.</b> Waiting for CPU time also makes rounds longer, and sending more entries would need even more
  * CPU time. While CPU time is short, small commands therefore wait until the entry in flight is committed, no matter

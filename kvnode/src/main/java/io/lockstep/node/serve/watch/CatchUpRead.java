@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * object to the thread that reads history, and gets it back when the read is done. In the meantime, no other thread may
  * add these watchers to a {@code WatcherIndex} or remove them from one.
  *
- * <p>A read has a memory limit, which the events of its first revision alone may exceed. In that case, a watcher whose
- * events do not fit is handled in one of two ways:
+ * <p>A read has a memory limit. Even the first revision that it reads can exceed this limit. In that case, a watcher
+ * whose events do not fit is handled in one of two ways:
  *
  * <ul>
- *   <li>If the watcher itself needs everything that was read so far, the revision is too large for it, and the watcher
- *       is cancelled.
+ *   <li>If the watcher's own events have used up the whole limit, the revision is too large for it, and the watcher is
+ *       cancelled.
  *   <li>Otherwise other watchers have used some of the memory, so the watcher is deferred to a later read. That later
  *       read does not mix watchers that want previous values with watchers that do not.
  * </ul>
