@@ -41,6 +41,9 @@ import java.util.stream.IntStream;
  * {@code cut}, {@link #heal} and {@link #recover} also wait for the cluster to react. After the others, use
  * {@link #awaitReady} or {@link #awaitLeader}.
  *
+ * <p>An interrupt ends a wait, and its flag stays set. {@code cut} and {@code heal} then return, and the other methods
+ * throw a {@link ClusterStartException}.
+ *
  * <p>If Logback is in use, the nodes of this JVM log only real problems once a cluster has started. To see more, set a
  * level for {@code io.lockstep} or {@code com.alipay.sofa.jraft}.
  */
@@ -173,10 +176,16 @@ public final class EmbeddedCluster implements AutoCloseable {
      * Blocks until the cluster serves requests: the nodes agree on a leader, a no-op write is acknowledged, and each
      * node answers a linearizable read. Nodes that are stopped, paused or cut off from the majority are ignored.
      *
-     * @throws ClusterStartException after the timeout, or at once if no node reaches a majority
+     * @throws ClusterStartException after the timeout, or at once if no node reaches a majority or the cluster is closed
      */
     public void awaitReady(Duration timeout) {
-        readiness.await(inMajority(), timeout);
+        List<Integer> nodes = awaitable();
+        readiness.await(
+                () -> {
+                    requireOpen();
+                    return nodes;
+                },
+                timeout);
     }
 
     /**
@@ -190,14 +199,14 @@ public final class EmbeddedCluster implements AutoCloseable {
     /**
      * Blocks until a node that reaches a majority is the leader, and returns its number.
      *
-     * @throws ClusterStartException if there is no leader within 30 s
+     * @throws ClusterStartException if there is no leader within 30 s, or at once if the cluster is closed
      */
     public int awaitLeader() {
         return awaitLeader(LEADER_TIMEOUT);
     }
 
     int awaitLeader(Duration timeout) {
-        return readiness.awaitLeader(this::inMajority, timeout);
+        return readiness.awaitLeader(this::awaitable, timeout);
     }
 
     /**
@@ -215,6 +224,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** Starts the node again, with the same data and ports. If it is running, it is stopped gracefully first. */
     public synchronized void restart(int node) {
+        ClusterStartException.throwIfInterrupted("starting " + member(node).name());
+        reopen();
         member(node).close();
         member(node).start();
     }
@@ -312,7 +323,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /**
      * Undoes all faults: heals the network, resumes paused nodes and restarts stopped nodes. Then blocks until every
-     * node answers.
+     * node answers. A node whose member was removed from the cluster stays stopped. An interrupt from before the call
+     * does not end it, so it can clean up after a test that has timed out.
      *
      * @throws ClusterStartException if the cluster is not ready within 2 minutes
      */
@@ -321,7 +333,13 @@ public final class EmbeddedCluster implements AutoCloseable {
         boolean wasInterrupted = Thread.interrupted();
         try {
             undoFaults();
-            awaitReady(READY_TIMEOUT);
+            Set<RestartableNode> restarted = new HashSet<>();
+            readiness.await(
+                    () -> {
+                        recoverEnded(restarted);
+                        return awaitable();
+                    },
+                    READY_TIMEOUT);
         } finally {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
@@ -330,13 +348,40 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private synchronized void undoFaults() {
+        reopen();
         reconnect();
+        members.forEach(RestartableNode::recover);
+    }
+
+    /** A removed member ends only when it hears of its removal, which may be during the wait for it. */
+    private synchronized void recoverEnded(Set<RestartableNode> restarted) {
         for (RestartableNode member : members) {
-            member.resume();
-            if (!member.isRunning()) {
-                member.start();
+            if (member.hasEndedByItself()) {
+                if (!restarted.add(member)) {
+                    throw new ClusterStartException(member.name() + " stops by itself after each start: see the log");
+                }
+                member.recover();
             }
         }
+    }
+
+    /** The JUnit extensions rely on this after a test has closed a cluster that it shares with others. */
+    private void reopen() {
+        if (closed) {
+            closed = false;
+            storedPorts.ports().forEach(TestPortAllocator::claim);
+        }
+    }
+
+    private synchronized void requireOpen() {
+        if (closed) {
+            throw new ClusterStartException("the cluster is closed: start a new one");
+        }
+    }
+
+    private synchronized List<Integer> awaitable() {
+        requireOpen();
+        return inMajority();
     }
 
     private Set<Integer> everybody() {
@@ -363,8 +408,11 @@ public final class EmbeddedCluster implements AutoCloseable {
         return faults;
     }
 
+    /** A removed member counts as present, so that the others are not taken for a minority. */
     private synchronized List<Integer> inMajority() {
-        return faults.majority(node -> member(node).isUp());
+        return faults.majority(node -> member(node).isUp() || member(node).isRemoved()).stream()
+                .filter(node -> !member(node).isRemoved())
+                .toList();
     }
 
     private RestartableNode member(int node) {
@@ -378,12 +426,16 @@ public final class EmbeddedCluster implements AutoCloseable {
         return members.get(node);
     }
 
-    /** Stops every node, and deletes the cluster's directory if it is a temporary one. */
+    /**
+     * Stops every node, and deletes the cluster's directory if it is a temporary one. A later {@link #restart} or
+     * {@link #recover} opens the cluster again, and it must then be closed again.
+     */
     @Override
     public synchronized void close() {
         closed = true;
         LogFilterInstaller.install();
         links.values().forEach(ClientLink::close);
+        links.clear();
         RestartableNode.all(members, temporary ? RestartableNode::crash : RestartableNode::leave);
         storedPorts.ports().forEach(TestPortAllocator::release);
         if (temporary) {

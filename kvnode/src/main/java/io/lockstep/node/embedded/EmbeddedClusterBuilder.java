@@ -99,9 +99,11 @@ public final class EmbeddedClusterBuilder {
     /**
      * Starts all nodes in parallel, and blocks until every node answers.
      *
-     * @throws ClusterStartException if a node fails to start, or the cluster is not ready within 2 minutes
+     * @throws ClusterStartException if a node fails to start, the cluster is not ready within 2 minutes, or the thread
+     *     is interrupted
      */
     public EmbeddedCluster start() {
+        ClusterStartException.throwIfInterrupted("starting the cluster");
         LogFilterInstaller.install();
         Path kept = directory;
         if (kept != null) {

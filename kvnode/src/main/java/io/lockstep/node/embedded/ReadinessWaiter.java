@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Waits until the nodes agree on a leader and answer calls. It blocks and polls, which is good enough for tests. */
+/**
+ * Waits until the nodes agree on a leader and answer calls. It blocks and polls, which is good enough for tests. An
+ * interrupt ends a wait with an exception, and its flag stays set.
+ */
 final class ReadinessWaiter {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long MAX_CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -35,21 +38,33 @@ final class ReadinessWaiter {
         this.faults = faults;
     }
 
-    void await(List<Integer> nodes, Duration timeout) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        if (nodes.isEmpty()) {
-            throw new ClusterStartException("none of the running nodes can reach a majority: " + advice());
-        }
+    /** @param awaited asked before each attempt for the nodes that must answer */
+    void await(Supplier<List<Integer>> awaited, Duration timeout) {
+        long deadlineNanos = deadlineAfter(timeout);
         String problem = "no leader";
         while (problem != null) {
+            List<Integer> nodes = awaited.get();
+            if (nodes.isEmpty()) {
+                throw new ClusterStartException("none of the running nodes can reach a majority: " + advice());
+            }
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new ClusterStartException("the cluster is not ready after " + timeout + ": " + problem);
             }
             problem = agreed(nodes) ? ask(nodes, deadlineNanos) : disagreement(nodes);
             if (problem != null) {
-                LockSupport.parkNanos(POLL_NANOS);
+                pause("waiting for the cluster to be ready");
             }
         }
+    }
+
+    /** Unlike {@code toNanos}, the conversion saturates. The sum may wrap, since only differences are compared. */
+    private static long deadlineAfter(Duration timeout) {
+        return System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
+    private static void pause(String activity) {
+        ClusterStartException.throwIfInterrupted(activity);
+        LockSupport.parkNanos(POLL_NANOS);
     }
 
     private boolean agreed(List<Integer> nodes) {
@@ -120,13 +135,13 @@ final class ReadinessWaiter {
     }
 
     int awaitLeader(Supplier<List<Integer>> nodes, Duration timeout) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long deadlineNanos = deadlineAfter(timeout);
         OptionalInt leader = leader(nodes.get());
         while (leader.isEmpty()) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new ClusterStartException("no node leads after " + timeout + ": " + advice());
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            pause("waiting for a leader");
             leader = leader(nodes.get());
         }
         return leader.getAsInt();

@@ -3,6 +3,7 @@ package io.lockstep.node.embedded;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.lockstep.node.KvNode;
+import io.lockstep.node.NodeStartException;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.proto.fault.LinkFaultFiles;
@@ -31,6 +32,7 @@ final class RestartableNode {
 
     private volatile boolean running;
     private volatile boolean paused;
+    private volatile boolean removed;
 
     RestartableNode(int number, NodeConfig config) {
         this.number = number;
@@ -57,8 +59,9 @@ final class RestartableNode {
         return known;
     }
 
-    boolean isRunning() {
-        return running;
+    /** Whether {@link #recover} has found that the node's member was removed from the cluster. */
+    boolean isRemoved() {
+        return removed;
     }
 
     /** Whether the node is running and not paused. */
@@ -68,7 +71,11 @@ final class RestartableNode {
 
     /** Like {@link #isUp}, but also false for a node that has ended by itself, as a removed member does. */
     boolean canAnswer() {
-        return isUp() && !(node().channel() instanceof ManagedChannel own && own.isShutdown());
+        return isUp() && !hasEndedByItself();
+    }
+
+    boolean hasEndedByItself() {
+        return running && node().channel() instanceof ManagedChannel own && own.isShutdown();
     }
 
     /** Over a slower link, the answers to heartbeats may come too late. */
@@ -78,6 +85,12 @@ final class RestartableNode {
 
     /** Returns a text like {@code node3 (index 2) is paused}, or empty if the node has no fault. */
     Optional<String> describeFault(LinkFaults links) {
+        if (removed) {
+            return Optional.of(name() + " was removed from the cluster");
+        }
+        if (hasEndedByItself()) {
+            return Optional.of(name() + " has stopped by itself");
+        }
         String fault = !running ? "stopped" : paused ? "paused" : LinkFaultFormatter.of(links, number);
         return fault.isEmpty() ? Optional.empty() : Optional.of(name() + " is " + fault);
     }
@@ -88,9 +101,36 @@ final class RestartableNode {
 
     void start() {
         KvNode last = node;
-        node = last == null ? KvNode.start(config) : last.faults().restart(config);
+        try {
+            node = last == null ? KvNode.start(config) : last.faults().restart(config);
+        } catch (RuntimeException e) {
+            // An interrupt closes the node's files, so the failure would blame its directory.
+            ClusterStartException.throwIfInterrupted("starting " + name());
+            throw e;
+        }
         running = true;
         paused = false;
+        removed = false;
+    }
+
+    /**
+     * Resumes or restarts the node, unless its member was removed. Only the node's refusal to start tells that, because
+     * the member list is not readable without a user once auth is enabled.
+     */
+    void recover() {
+        resume();
+        if (removed || canAnswer()) {
+            return;
+        }
+        close();
+        try {
+            start();
+        } catch (NodeStartException refusal) {
+            removed = String.valueOf(refusal.getMessage()).contains("was removed from the cluster");
+            if (!removed) {
+                throw refusal;
+            }
+        }
     }
 
     void close() {

@@ -10,6 +10,7 @@ import io.grpc.Channel;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.junit.LockstepExtensionTest.Cases.Careless;
 import io.lockstep.node.junit.LockstepExtensionTest.Cases.NoSuchSize;
 import io.lockstep.node.junit.LockstepExtensionTest.Cases.OneInstance;
 import io.lockstep.node.junit.LockstepExtensionTest.Cases.Registered;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -61,6 +63,32 @@ class LockstepExtensionTest {
             @Lockstep(nodes = 1)
             void hasItsOwn(EmbeddedCluster cluster) {
                 SEEN.add(cluster);
+            }
+        }
+
+        @Lockstep(nodes = 1)
+        @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+        static class Careless {
+            @Test
+            @Order(1)
+            @Timeout(1)
+            void timesOut(EmbeddedCluster cluster) {
+                cluster.kill(0);
+                cluster.awaitLeader();
+            }
+
+            @Test
+            @Order(2)
+            void closes(EmbeddedCluster cluster, Channel channel) {
+                put(channel);
+                cluster.close();
+            }
+
+            @Test
+            @Order(3)
+            void findsItRunning(EmbeddedCluster cluster, Channel channel) {
+                SEEN.add(cluster);
+                put(channel);
             }
         }
 
@@ -132,6 +160,20 @@ class LockstepExtensionTest {
         assertThat(SEEN).hasSize(3);
         assertThat(SEEN.get(0)).isSameAs(SEEN.get(1)).isNotSameAs(SEEN.get(2));
         assertThat(SEEN).allSatisfy(cluster -> assertThat(cluster.directory()).doesNotExist());
+    }
+
+    @Test
+    void class_whoseMethodsTimeOutOrCloseTheCluster_stillRunsTheNextMethod() {
+        assertThat(run(Careless.class).executions().failed().list())
+                .singleElement()
+                .extracting(failed -> failed.getTerminationInfo()
+                        .getExecutionResult()
+                        .getThrowable()
+                        .orElseThrow())
+                .satisfies(timeout -> assertThat(timeout.getSuppressed())
+                        .extracting(Throwable::getMessage)
+                        .containsExactly("the thread was interrupted while waiting for a leader"));
+        assertThat(SEEN.get(0).directory()).doesNotExist();
     }
 
     @Test
