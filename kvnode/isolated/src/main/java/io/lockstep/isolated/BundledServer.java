@@ -2,6 +2,7 @@ package io.lockstep.isolated;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,44 +16,44 @@ import org.jspecify.annotations.Nullable;
 /**
  * Unpacks the server's jars, which are resources of this jar, and loads them. This happens once in a JVM: a class loader
  * can't be relied on to unload native code, so a loader for each cluster would add a copy of RocksDB each time.
+ *
+ * @param server the server's {@code IsolatedServer}
  */
-final class BundledServer {
+record BundledServer(ServerObject server, Workspace workspace) {
     private static final String JARS = "/META-INF/lockstep-server/";
     private static final String ENTRY_POINT = "io.lockstep.node.embedded.IsolatedServer";
 
     /** Guarded by the class, for the threads of tests that run in parallel. */
-    private static @Nullable ServerObject server;
+    private static @Nullable BundledServer loaded;
 
-    private BundledServer() {}
-
-    /** Returns the server's {@code IsolatedServer}. */
-    static synchronized ServerObject get() {
-        if (server == null) {
+    static synchronized BundledServer get() {
+        if (loaded == null) {
             // An interrupt would close the channels of the lock and of the copies.
             boolean wasInterrupted = Thread.interrupted();
             try {
-                server = load();
+                loaded = load();
             } finally {
                 if (wasInterrupted) {
                     Thread.currentThread().interrupt();
                 }
             }
         }
-        return server;
+        return loaded;
     }
 
-    private static ServerObject load() {
+    private static BundledServer load() {
         // The JDK starts its timer thread at the first use, and the application's timeouts run on it too. So it must
-        // not
-        // inherit the server's context class loader.
+        // not inherit the server's context class loader.
         new CompletableFuture<Void>().orTimeout(1, TimeUnit.DAYS).complete(null);
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
         try {
             List<String> names = names();
-            Path workspace = Workspace.create(temporary);
-            ClassLoader loader = new ServerClassLoader(unpack(names, Files.createDirectory(workspace.resolve("lib"))));
-            return new ServerObject(
-                    loader.loadClass(ENTRY_POINT).getConstructor(Path.class).newInstance(workspace));
+            Workspace workspace = Workspace.create(temporary);
+            Path folder = workspace.folder();
+            ClassLoader loader = new ServerClassLoader(unpack(names, Files.createDirectory(folder.resolve("lib"))));
+            Object server =
+                    loader.loadClass(ENTRY_POINT).getConstructor(Path.class).newInstance(folder);
+            return new BundledServer(new ServerObject(server), workspace);
         } catch (IOException e) {
             throw new IllegalStateException(
                     "the server can't be unpacked into " + temporary + ": " + e
@@ -78,7 +79,8 @@ final class BundledServer {
             try (InputStream bytes = open(name)) {
                 Files.copy(bytes, jar);
             }
-            jars.add(jar.toUri().toURL());
+            // In the URL of a resource, "!/" ends the path of its jar.
+            jars.add(URI.create(jar.toUri().toString().replace("!", "%21")).toURL());
         }
         return jars;
     }

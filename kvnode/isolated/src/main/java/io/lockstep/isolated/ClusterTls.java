@@ -5,7 +5,7 @@ import javax.net.ssl.SSLContext;
 
 /**
  * What a client needs to connect to an {@link IsolatedCluster} with TLS. The nodes' certificate is valid for {@code
- * 127.0.0.1} and {@code localhost}. All clusters of a JVM have the same files, which are deleted when it exits.
+ * 127.0.0.1} and {@code localhost}. All clusters of a JVM have the same files, which last until it exits.
  * Thread-safe.
  */
 public final class ClusterTls {

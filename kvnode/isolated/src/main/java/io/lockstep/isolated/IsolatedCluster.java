@@ -1,11 +1,14 @@
 package io.lockstep.isolated;
 
+import static io.lockstep.isolated.Arguments.notNull;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A wrong argument or flag causes an {@link IllegalArgumentException}. Any other failure, such as a timeout, causes
- * an {@link IllegalStateException}.
+ * an {@link IllegalStateException}. So does a fault or a wait after {@link #close}.
+ *
+ * <p>An interrupt ends a wait, and its flag stays set. {@code cut} and {@code heal} then return, and the other methods
+ * throw an {@code IllegalStateException}.
  *
  * <p>Thread-safe: concurrent faults are applied one at a time. A method blocks until its fault is in effect. Only
  * {@code cut}, {@link #heal} and {@link #recover} also wait for the cluster to react. After the others, use
@@ -31,8 +37,14 @@ import org.jspecify.annotations.Nullable;
 public final class IsolatedCluster implements AutoCloseable {
     private final ServerObject cluster;
     private final @Nullable ClusterTls tls;
+    private final Workspace workspace;
 
-    IsolatedCluster(ServerObject cluster, @Nullable ClusterTls tls) {
+    /** Set by the thread that closes the cluster, and read by the threads of tests. */
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** @param workspace retained by the caller, and released when the cluster closes */
+    IsolatedCluster(ServerObject cluster, @Nullable ClusterTls tls, Workspace workspace) {
+        this.workspace = workspace;
         this.cluster = cluster;
         this.tls = tls;
     }
@@ -62,7 +74,7 @@ public final class IsolatedCluster implements AutoCloseable {
      * {@code "node3"}, {@code "n3"} and {@code "3"} give 2. {@code "leader"} is the same as {@link #awaitLeader()}.
      */
     public int indexOf(String name) {
-        return cluster.get("indexOf", name);
+        return cluster.get("indexOf", notNull(name, "the name"));
     }
 
     /** Returns the client URLs of all nodes, including stopped nodes, like {@code http://127.0.0.1:23456}. */
@@ -98,7 +110,7 @@ public final class IsolatedCluster implements AutoCloseable {
      * @throws IllegalStateException if the cluster is closed
      */
     public IsolatedLink link(String name) {
-        return new IsolatedLink(new ServerObject(cluster.get("link", name)));
+        return new IsolatedLink(new ServerObject(open().get("link", notNull(name, "the name"))));
     }
 
     /** Returns the directory that holds the data of all nodes. */
@@ -113,7 +125,7 @@ public final class IsolatedCluster implements AutoCloseable {
      * @throws IllegalStateException after the timeout, or at once if no node reaches a majority
      */
     public void awaitReady(Duration timeout) {
-        cluster.call("awaitReady", timeout);
+        open().call("awaitReady", notNull(timeout, "the timeout"));
     }
 
     /**
@@ -130,7 +142,7 @@ public final class IsolatedCluster implements AutoCloseable {
      * @throws IllegalStateException if there is no leader within 30 s
      */
     public int awaitLeader() {
-        return cluster.get("awaitLeader");
+        return open().get("awaitLeader");
     }
 
     /**
@@ -138,27 +150,27 @@ public final class IsolatedCluster implements AutoCloseable {
      * after {@code kill -9}, its connections are shut down explicitly, and no file is left half written.
      */
     public void kill(int node) {
-        cluster.call("kill", node);
+        open().call("kill", node);
     }
 
     /** Stops the node gracefully: it hands over leadership, answers open calls and flushes its state. */
     public void stop(int node) {
-        cluster.call("stop", node);
+        open().call("stop", node);
     }
 
     /** Starts the node again, with the same data and ports. If it is running, it is stopped gracefully first. */
     public void restart(int node) {
-        cluster.call("restart", node);
+        open().call("restart", node);
     }
 
     /** Freezes the node until {@link #resume}: it sends, answers and applies nothing. */
     public void pause(int node) {
-        cluster.call("pause", node);
+        open().call("pause", node);
     }
 
     /** Lets a paused node continue. */
     public void resume(int node) {
-        cluster.call("resume", node);
+        open().call("resume", node);
     }
 
     /**
@@ -169,7 +181,7 @@ public final class IsolatedCluster implements AutoCloseable {
      * @throws IllegalArgumentException if no node is named, or all are
      */
     public void cut(int... nodes) {
-        cluster.call("cut", (Object) nodes);
+        open().call("cut", (Object) notNull(nodes, "the nodes"));
     }
 
     /**
@@ -179,7 +191,7 @@ public final class IsolatedCluster implements AutoCloseable {
      *     other's answers.
      */
     public void cut(Duration delay, int... nodes) {
-        cluster.call("cut", delay, nodes);
+        open().call("cut", notNull(delay, "the delay"), notNull(nodes, "the nodes"));
     }
 
     /**
@@ -188,12 +200,15 @@ public final class IsolatedCluster implements AutoCloseable {
      */
     @SafeVarargs
     public final void partition(Set<Integer>... sets) {
-        cluster.call("partition", (Object) sets);
+        for (Set<Integer> set : notNull(sets, "the sets")) {
+            notNull(set, "a set").forEach(node -> notNull(node, "a node"));
+        }
+        open().call("partition", (Object) sets);
     }
 
     /** Cuts this node off from all others. This replaces all earlier partitions, cuts and delays. */
     public void isolate(int node) {
-        cluster.call("isolate", node);
+        open().call("isolate", node);
     }
 
     /**
@@ -201,22 +216,45 @@ public final class IsolatedCluster implements AutoCloseable {
      * when the running nodes have caught up, or after 30 s.
      */
     public void heal() {
-        cluster.call("heal");
+        open().call("heal");
     }
 
     /**
      * Undoes all faults: heals the network, resumes paused nodes and restarts stopped nodes. Then blocks until every
-     * node answers.
+     * node answers. A node whose member was removed from the cluster stays stopped. An interrupt from before the call
+     * does not end it, so it can clean up after a test that has timed out.
      *
      * @throws IllegalStateException if the cluster is not ready within 2 minutes
      */
     public void recover() {
-        cluster.call("recover");
+        open().call("recover");
+    }
+
+    /** Like {@link #recover}, but also opens the cluster again if a test has closed it while others still need it. */
+    void recoverForNextTest() {
+        if (closed.compareAndSet(true, false)) {
+            workspace.retain();
+        }
+        recover();
+    }
+
+    private ServerObject open() {
+        if (closed.get()) {
+            throw new IllegalStateException("the cluster is closed: start a new one");
+        }
+        return cluster;
     }
 
     /** Stops every node, and deletes the cluster's directory if it is a temporary one. */
     @Override
     public void close() {
-        cluster.call("close");
+        boolean wasOpen = !closed.getAndSet(true);
+        try {
+            cluster.call("close");
+        } finally {
+            if (wasOpen) {
+                workspace.release();
+            }
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.lockstep.isolated;
 
+import static io.lockstep.isolated.Arguments.notNull;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +23,7 @@ public final class IsolatedClusterBuilder {
      * is restarted. The default is a temporary directory.
      */
     public IsolatedClusterBuilder directory(Path directory) {
-        this.directory = Optional.of(directory);
+        this.directory = Optional.of(notNull(directory, "the directory"));
         return this;
     }
 
@@ -40,7 +42,9 @@ public final class IsolatedClusterBuilder {
      * URLs itself, and refuses those flags. The environment's variables have no effect.
      */
     public IsolatedClusterBuilder flags(String... flags) {
-        this.flags.addAll(List.of(flags));
+        for (String flag : notNull(flags, "the flags")) {
+            this.flags.add(notNull(flag, "a flag"));
+        }
         return this;
     }
 
@@ -48,11 +52,20 @@ public final class IsolatedClusterBuilder {
      * Starts all nodes in parallel, and blocks until every node answers.
      *
      * @throws IllegalArgumentException if the number of nodes or a flag is wrong
-     * @throws IllegalStateException if a node fails to start, or the cluster is not ready within 2 minutes
+     * @throws IllegalStateException if a node fails to start, the cluster is not ready within 2 minutes, or the thread
+     *     is interrupted
      */
     public IsolatedCluster start() {
-        ServerObject server = BundledServer.get();
-        Object cluster = server.get("start", nodes, directory, tls, List.copyOf(flags));
-        return new IsolatedCluster(new ServerObject(cluster), tls ? new ClusterTls(server) : null);
+        BundledServer bundled = BundledServer.get();
+        ServerObject server = bundled.server();
+        Workspace workspace = bundled.workspace();
+        workspace.retain();
+        try {
+            Object cluster = server.get("start", nodes, directory, tls, List.copyOf(flags));
+            return new IsolatedCluster(new ServerObject(cluster), tls ? new ClusterTls(server) : null, workspace);
+        } catch (RuntimeException e) {
+            workspace.release();
+            throw e;
+        }
     }
 }

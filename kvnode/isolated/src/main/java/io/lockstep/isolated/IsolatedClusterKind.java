@@ -40,7 +40,7 @@ final class IsolatedClusterKind implements ClusterKind<IsolatedCluster, Lockstep
 
     @Override
     public void recover(IsolatedCluster cluster) {
-        cluster.recover();
+        cluster.recoverForNextTest();
     }
 
     @Override

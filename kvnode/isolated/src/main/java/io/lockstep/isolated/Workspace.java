@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * A JVM's private temporary folder, which holds the server's jars, the certificates and the data of temporary clusters.
- * It is deleted when the JVM exits. A JVM that is killed leaves it behind, and the next JVM of the same user deletes it.
+ * It is deleted when the JVM exits, but not under a running cluster, which the application's shutdown hooks may still
+ * use. A JVM that is killed, or never closes a cluster, leaves it behind. The next JVM of the same user deletes it.
  *
  * <p>The owner holds a lock on a file in the folder, which the operating system releases when the process ends. The
  * file gets its name only once it is locked, so a new folder never looks abandoned.
@@ -26,9 +27,20 @@ final class Workspace {
     private static final String PREFIX = "lockstep-isolated-";
     private static final String LOCK = "lock";
 
-    private Workspace() {}
+    private final Path folder;
+    private final FileChannel lock;
 
-    static Path create(Path temporary) throws IOException {
+    /** Guarded by this, as is {@code exiting}, for the threads of tests and the shutdown hooks. */
+    private int openClusters;
+
+    private boolean exiting;
+
+    private Workspace(Path folder, FileChannel lock) {
+        this.folder = folder;
+        this.lock = lock;
+    }
+
+    static Workspace create(Path temporary) throws IOException {
         // The start time tells this process from earlier ones with the same id, as in a container.
         ProcessHandle process = ProcessHandle.current();
         String own = PREFIX + process.pid() + "-"
@@ -36,8 +48,9 @@ final class Workspace {
         Path folder = Files.createTempDirectory(Files.createDirectories(temporary), own)
                 .toAbsolutePath();
         FileChannel lock = FileChannel.open(folder.resolve("new"), CREATE_NEW, WRITE);
+        Workspace workspace = new Workspace(folder, lock);
         // The hook also keeps the channel reachable, and so the lock held.
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> release(folder, lock), "lockstep-isolated-cleanup"));
+        Runtime.getRuntime().addShutdownHook(new Thread(workspace::onExit, "lockstep-isolated-cleanup"));
         lock.lock();
         Files.move(folder.resolve("new"), folder.resolve(LOCK));
         try (DirectoryStream<Path> folders = Files.newDirectoryStream(temporary, PREFIX + "*")) {
@@ -48,7 +61,35 @@ final class Workspace {
                 }
             }
         }
+        return workspace;
+    }
+
+    Path folder() {
         return folder;
+    }
+
+    /** Keeps the folder for a cluster, until {@link #release}. */
+    synchronized void retain() {
+        if (!lock.isOpen()) {
+            throw new IllegalStateException("the cluster can't start, because the JVM is exiting");
+        }
+        openClusters++;
+    }
+
+    synchronized void release() {
+        openClusters--;
+        deleteIfUnused();
+    }
+
+    private synchronized void onExit() {
+        exiting = true;
+        deleteIfUnused();
+    }
+
+    private void deleteIfUnused() {
+        if (exiting && openClusters == 0) {
+            delete(folder, lock);
+        }
     }
 
     private static void deleteIfAbandoned(Path other, Path own) {
@@ -57,7 +98,7 @@ final class Workspace {
                     && Files.getOwner(other, NOFOLLOW_LINKS).equals(Files.getOwner(own))) {
                 try (FileChannel lock = FileChannel.open(other.resolve(LOCK), WRITE, NOFOLLOW_LINKS)) {
                     if (lock.tryLock() != null) {
-                        release(other, lock);
+                        delete(other, lock);
                     }
                 }
             }
@@ -67,7 +108,7 @@ final class Workspace {
     }
 
     /** Deletes the lock file last, so that a later JVM tries again if something remains. */
-    private static void release(Path folder, FileChannel lock) {
+    private static void delete(Path folder, FileChannel lock) {
         Path lockFile = folder.resolve(LOCK);
         try (lock;
                 Stream<Path> files = Files.walk(folder)) {
@@ -79,7 +120,7 @@ final class Workspace {
             Files.deleteIfExists(lockFile);
             Files.delete(folder);
         } catch (IOException | UncheckedIOException e) {
-            // A cluster that was never closed still writes files, or Windows does not delete the open jars.
+            // Windows does not delete the open jars.
         }
     }
 }

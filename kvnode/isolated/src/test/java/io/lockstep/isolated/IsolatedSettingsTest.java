@@ -69,10 +69,14 @@ class IsolatedSettingsTest {
                 "--max-txn-opps=1 | Unknown option: '--max-txn-opps=1'",
                 "--max-txn-ops=many | --max-txn-ops: \"many\"",
                 "--election-timeout=60 | --election-timeout: \"60\" is out of range",
+                "--advertise-client-urls=http://127.0.0.1:1 | --advertise-client-urls can't be",
+                "--client-cert-auth | --client-cert-auth needs TLS: add tls = true",
+                "--listen-metrics-urls=http://127.0.0.1:22999 | --listen-metrics-urls can't be \"http://127.0.0.1:22999\", because all 3",
+                "--listen-client-http-urls=http://127.0.0.1:22999 | --listen-client-http-urls can't be",
                 "--data-dir=elsewhere | --data-dir can't be \"elsewhere\", because the cluster sets it"
             })
     void flags_wrong_areRefusedInOneLine(String flag, String message) {
-        assertThatThrownBy(IsolatedCluster.builder(1).flags(flag)::start)
+        assertThatThrownBy(IsolatedCluster.builder(3).flags(flag)::start)
                 .isExactlyInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(message)
                 .hasMessageNotContaining("\n")

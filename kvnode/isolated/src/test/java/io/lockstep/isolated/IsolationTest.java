@@ -40,6 +40,26 @@ class IsolationTest {
         }
     }
 
+    /** Leaves its cluster to a shutdown hook, which uses it and closes it if the argument is "close". */
+    static final class LateUser {
+        public static void main(String... arguments) {
+            IsolatedCluster cluster = IsolatedCluster.start(1);
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                try {
+                    Thread.sleep(500); // The hooks run in parallel, and this one must be the last.
+                    cluster.restart(0);
+                    cluster.awaitLeader();
+                    System.out.println(Gateway.at(cluster.endpoint(0)).put().contains("revision"));
+                } catch (IOException | InterruptedException e) {
+                    throw new IllegalStateException(e);
+                }
+                if (arguments[0].equals("close")) {
+                    cluster.close();
+                }
+            }));
+        }
+    }
+
     private record Started(Process jvm, Path workspace, List<String> log) {}
 
     @AfterEach
@@ -67,7 +87,8 @@ class IsolationTest {
 
     @Test
     void isolatedCluster_comparedWithEmbeddedCluster_lacksNoFault() throws Exception {
-        ClassLoader server = BundledServer.get().<Class<?>>get("getClass").getClassLoader();
+        ClassLoader server =
+                BundledServer.get().server().<Class<?>>get("getClass").getClassLoader();
         assertThat(methodsOf(server.loadClass("io.lockstep.node.embedded.EmbeddedCluster")))
                 .filteredOn(method -> !methodsOf(IsolatedCluster.class).contains(method))
                 .containsExactlyInAnyOrder("channel[int]", "node[int]", "startupTime[]");
@@ -100,6 +121,39 @@ class IsolationTest {
         assertThat(killed.workspace()).doesNotExist();
         assertThat(living.workspace().resolve("lib")).isNotEmptyDirectory();
         assertThat(living.log()).noneMatch(line -> line.contains(" INFO "));
+    }
+
+    @Test
+    void workspace_atExitWithARunningCluster_staysUntilItIsClosedOrTheNextJvmStarts() throws Exception {
+        assertThat(outputOf(folder, LateUser.class.getName(), "leave")).containsExactly("true");
+        assertThat(folder).isNotEmptyDirectory();
+
+        assertThat(outputOf(folder, LateUser.class.getName(), "close")).containsExactly("true");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void start_withAnExclamationMarkInTheFolderAndAnotherSlf4jProvider_isQuiet() throws Exception {
+        assertThat(outputOf(
+                        folder.resolve("tmp!"),
+                        "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
+                        OneNode.class.getName()))
+                .singleElement()
+                .asString()
+                .startsWith("directory " + folder.resolve("tmp!"));
+    }
+
+    /** Runs a JVM to its end. Newer JDKs warn about native code and {@code Unsafe}, which is left out. */
+    private List<String> outputOf(Path temporary, String... arguments) throws Exception {
+        Process jvm = ChildJvm.of(Files.createDirectories(temporary), arguments).start();
+        jvms.add(jvm);
+        jvm.getOutputStream().close();
+        List<String> lines = jvm.inputReader(UTF_8)
+                .lines()
+                .filter(line -> !line.isEmpty() && !line.startsWith("WARNING: "))
+                .toList();
+        assertThat(jvm.waitFor()).as("%s", lines).isZero();
+        return lines;
     }
 
     @Test

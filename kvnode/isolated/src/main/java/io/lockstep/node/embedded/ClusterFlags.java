@@ -25,6 +25,7 @@ final class ClusterFlags {
             "name",
             "data-dir",
             "listen-client-urls",
+            "advertise-client-urls",
             "listen-peer-urls",
             "initial-advertise-peer-urls",
             "initial-cluster",
@@ -33,6 +34,7 @@ final class ClusterFlags {
             "discovery-srv",
             "log-format");
 
+    private final int nodes;
     private final List<String> flags;
     private final @Nullable GeneratedCertificates certificates;
 
@@ -40,7 +42,8 @@ final class ClusterFlags {
     private final Map<String, String> given = new LinkedHashMap<>();
 
     /** @param certificates null unless the test has asked for generated certificates */
-    ClusterFlags(List<String> flags, @Nullable GeneratedCertificates certificates) {
+    ClusterFlags(int nodes, List<String> flags, @Nullable GeneratedCertificates certificates) {
+        this.nodes = nodes;
         this.flags = flags;
         this.certificates = certificates;
         if (!flags.isEmpty()) {
@@ -55,6 +58,10 @@ final class ClusterFlags {
                 throw new ConfigException("--" + setting + " can't be \"" + given.get(setting)
                         + "\", because the cluster sets it for its nodes: remove the flag");
             }
+        }
+        if (isOn("client-cert-auth") && !hasClientTls()) {
+            throw new ConfigException(
+                    "--client-cert-auth needs TLS: add tls = true to @Lockstep, or call the builder's tls()");
         }
     }
 
@@ -77,16 +84,29 @@ final class ClusterFlags {
         NodeFlags parsed = new NodeFlags();
         parse(sources, parsed);
         sources.checkFirstStart(node.dataDirectory());
-        return parsed.toConfig();
+        NodeConfig config = parsed.toConfig();
+        requireOwnPorts("listen-metrics-urls", config.ports().metricsUrls());
+        requireOwnPorts("listen-client-http-urls", config.ports().clientHttpUrls());
+        return config;
+    }
+
+    private void requireOwnPorts(String setting, List<HostPort> urls) {
+        if (nodes > 1 && urls.stream().anyMatch(url -> url.port() != 0)) {
+            throw new ConfigException("--" + setting + " can't be \"" + given.get(setting) + "\", because all " + nodes
+                    + " nodes would listen there: remove the flag, or start one node");
+        }
+    }
+
+    private boolean hasClientTls() {
+        return certificates != null || given.containsKey("cert-file") || isOn("auto-tls");
     }
 
     private Map<String, Object> defaultsOf(NodeConfig node) {
-        boolean clientTls = certificates != null || given.containsKey("cert-file") || isOn("auto-tls");
         boolean peerTls = given.containsKey("peer-cert-file") || isOn("peer-auto-tls");
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("name", node.name());
         values.put("data-dir", node.dataDirectory());
-        values.put("listen-client-urls", url(node.listenClientUrls().get(0), clientTls));
+        values.put("listen-client-urls", url(node.listenClientUrls().get(0), hasClientTls()));
         values.put("listen-peer-urls", url(node.listenPeerUrl(), peerTls));
         values.put(
                 "initial-cluster",

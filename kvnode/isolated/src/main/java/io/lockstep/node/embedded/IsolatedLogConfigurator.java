@@ -7,8 +7,10 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LogbackServiceProvider;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import java.lang.reflect.Field;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,26 @@ public final class IsolatedLogConfigurator extends ContextAwareBase implements C
         root.setLevel(Level.WARN);
         root.addAppender(console);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /**
+     * Binds the server's SLF4J to Logback if {@code -Dslf4j.provider} names the application's provider. SLF4J has no
+     * setting for that, but nobody else uses this copy of it. Call it before the first logger is created.
+     */
+    static void ignoreChosenProvider() throws ReflectiveOperationException {
+        if (System.getProperty(LoggerFactory.PROVIDER_PROPERTY_KEY) != null) {
+            LogbackServiceProvider logback = new LogbackServiceProvider();
+            logback.initialize();
+            fieldOfSlf4j("PROVIDER").set(null, logback);
+            fieldOfSlf4j("INITIALIZATION_STATE")
+                    .set(null, fieldOfSlf4j("SUCCESSFUL_INITIALIZATION").get(null));
+        }
+    }
+
+    private static Field fieldOfSlf4j(String name) throws NoSuchFieldException {
+        Field field = LoggerFactory.class.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 
     /**

@@ -34,7 +34,7 @@ public final class IsolatedServer {
         EmbeddedClusterBuilder builder = EmbeddedCluster.builder(nodes).temporaryParent(workspace);
         directory.ifPresent(builder::directory);
         try {
-            ClusterFlags settings = new ClusterFlags(flags, tls ? certificates() : null);
+            ClusterFlags settings = new ClusterFlags(nodes, flags, tls ? certificates() : null);
             IsolatedLogConfigurator.setLevel(settings.logLevel());
             return builder.adjustment(settings::applyTo).start();
         } catch (ConfigException e) {
@@ -45,6 +45,7 @@ public final class IsolatedServer {
     private synchronized void prepare() throws ReflectiveOperationException {
         try {
             if (!prepared) {
+                IsolatedLogConfigurator.ignoreChosenProvider();
                 JRaftIdleThreads.expire();
                 prepared = true;
             }
