@@ -1,7 +1,9 @@
 package io.lockstep.jepsen.nemesis;
 
+import io.grpc.Status;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
+import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.KvClient;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.ProgramCopy;
@@ -60,9 +62,24 @@ final class UnseenCompactionFault implements AimedFault {
 
     @Override
     public ProblemList begin() {
+        try {
+            return compactMissedChange();
+        } catch (DefiniteFailure failure) {
+            if (failure.code() != Status.Code.OUT_OF_RANGE) {
+                throw failure;
+            }
+            return ProblemList.of("the program had already compacted the history itself");
+        }
+    }
+
+    private ProblemList compactMissedChange() {
         try (KvClient client = connect()) {
             if (!Wait.until(FOR_CHANGE, POLL_MILLIS, () -> findCompactRevision(client))) {
-                return ProblemList.of("too few cached keys changed while copy " + copy.number() + " was cut off");
+                String advice = cluster.programs().running().size() > 1
+                        ? ""
+                        : "; another copy must change them, so run at least two with --copies";
+                return ProblemList.of(
+                        "too few cached keys changed while copy " + copy.number() + " was cut off" + advice);
             }
         }
         hitNanos = System.nanoTime();

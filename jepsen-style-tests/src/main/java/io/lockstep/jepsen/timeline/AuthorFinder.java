@@ -2,17 +2,21 @@ package io.lockstep.jepsen.timeline;
 
 import io.lockstep.jepsen.timeline.Observation.Call;
 import io.lockstep.jepsen.timeline.Observation.Change;
+import io.lockstep.jepsen.timeline.Observation.LeaseGranted;
 import io.lockstep.jepsen.timeline.Observation.RevocationSent;
 import io.lockstep.jepsen.timeline.Observation.WriteAnswered;
 import io.lockstep.jepsen.timeline.Observation.WriteSent;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Finds the call that has made a change. An answer that names the change's revision proves it. Otherwise the call is
@@ -22,25 +26,38 @@ final class AuthorFinder {
     /** How long after its request a write may still take effect. This outlasts an outage of the cluster. */
     private static final double MAX_DELAY_SECONDS = 20;
 
+    /** How far apart the answer to a revocation and its deletions may be observed. */
+    private static final double SAME_TIME_SECONDS = 1;
+
     private static final int MAX_CANDIDATES = 200;
 
     private final Map<Call, WriteAnswered> answers = new HashMap<>();
     private final Map<Long, List<WriteSent>> byRevision = new HashMap<>();
     private final NavigableMap<Double, WriteSent> withoutRevision = new TreeMap<>();
-    private final Map<Long, RevocationSent> revocations = new HashMap<>();
+    private final Map<Long, NavigableMap<Double, Integer>> revokers = new HashMap<>();
+    private final Map<Long, NavigableSet<Double>> grantSeconds = new HashMap<>();
 
     /**
      * @param answered whether the copy has learnt the outcome
      * @param proven whether an answer names the change's revision
+     * @param atomic whether the call read or compared the key in the same step
      */
-    record Author(int copy, boolean answered, boolean proven) {}
+    record Author(int copy, boolean answered, boolean proven, boolean atomic) {}
+
+    /** A program may choose the same ID again, so a lease is identified by the time of its grant too. */
+    record Lease(long id, double grantSeconds) {}
 
     AuthorFinder(List<Observation> observations) {
         for (Observation observation : observations) {
             if (observation instanceof WriteAnswered answer) {
                 answers.put(answer.call(), answer);
             } else if (observation instanceof RevocationSent revocation) {
-                revocations.putIfAbsent(revocation.lease(), revocation);
+                revokers.computeIfAbsent(revocation.lease(), id -> new TreeMap<>())
+                        .put(revocation.seconds(), revocation.copy());
+            } else if (observation instanceof LeaseGranted grant) {
+                grantSeconds
+                        .computeIfAbsent(grant.lease(), id -> new TreeSet<>())
+                        .add(grant.seconds());
             }
         }
         for (Observation observation : observations) {
@@ -82,22 +99,43 @@ final class AuthorFinder {
                 .filter(write -> write.seconds() <= change.seconds())
                 .filter(write -> (change.deleted() ? write.deletions() : write.puts())
                         .stream().anyMatch(keys -> keys.contains(change.key())))
-                .forEach(write -> byCopy.putIfAbsent(write.call().copy(), author(write.call(), change)));
+                .forEach(write -> byCopy.putIfAbsent(write.call().copy(), author(write, change)));
         return List.copyOf(byCopy.values());
     }
 
-    private Author author(Call call, Change change) {
+    private Author author(WriteSent write, Change change) {
+        Call call = write.call();
         WriteAnswered answer = answers.get(call);
         return new Author(
                 call.copy(),
                 answer != null && answer.delivered(),
-                answer != null && answer.revisions().contains(change.revision()));
+                answer != null && answer.revisions().contains(change.revision()),
+                write.atomicPuts().stream().anyMatch(keys -> keys.contains(change.key())));
     }
 
-    /** Returns the copy that had asked to revoke this lease by then. An undecoded request has the lease 0. */
-    Optional<Integer> revoker(long lease, double seconds) {
-        return Optional.ofNullable(revocations.getOrDefault(lease, revocations.get(0L)))
-                .filter(revocation -> revocation.seconds() <= seconds)
-                .map(RevocationSent::copy);
+    /** Returns the lease to which this put has attached its key. */
+    Lease leaseOf(Change put) {
+        Double granted = grantSeconds
+                .getOrDefault(put.lease(), Collections.emptyNavigableSet())
+                .floor(put.seconds());
+        return new Lease(put.lease(), granted == null ? Double.NEGATIVE_INFINITY : granted);
+    }
+
+    /** Returns the first copy that had asked to revoke this lease by then. */
+    Optional<Integer> revoker(Lease lease, double seconds) {
+        return Optional.ofNullable(revokersOf(lease.id()).ceilingEntry(lease.grantSeconds()))
+                .filter(revocation -> revocation.getKey() <= seconds)
+                .map(Map.Entry::getValue);
+    }
+
+    /** Returns whether a request that could not be decoded has revoked some lease at about this time. */
+    boolean unknownLeaseRevoked(double seconds) {
+        return !revokersOf(0)
+                .subMap(seconds - SAME_TIME_SECONDS, seconds + SAME_TIME_SECONDS)
+                .isEmpty();
+    }
+
+    private NavigableMap<Double, Integer> revokersOf(long lease) {
+        return revokers.getOrDefault(lease, Collections.emptyNavigableMap());
     }
 }

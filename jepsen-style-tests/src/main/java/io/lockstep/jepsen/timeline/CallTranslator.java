@@ -10,6 +10,7 @@ import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.LeaseGrantResponse;
 import io.lockstep.api.LeaseKeepAliveResponse;
 import io.lockstep.api.LeaseRevokeRequest;
+import io.lockstep.api.LeaseRevokeResponse;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
@@ -62,6 +63,7 @@ public final class CallTranslator {
     private final List<Observation> observations = new ArrayList<>();
     private final List<KeyRange> puts = new ArrayList<>();
     private final List<KeyRange> deletions = new ArrayList<>();
+    private final List<KeyRange> atomicPuts = new ArrayList<>();
 
     private CallTranslator(Call call, double seconds) {
         this.call = call;
@@ -88,6 +90,7 @@ public final class CallTranslator {
             puts.add(keys(put.getKey(), ByteString.EMPTY));
         } else if (request instanceof AddRequest add) {
             puts.add(keys(add.getKey(), ByteString.EMPTY));
+            atomicPuts.add(keys(add.getKey(), ByteString.EMPTY));
         } else if (request instanceof DeleteRangeRequest delete) {
             deletions.add(keys(delete.getKey(), delete.getRangeEnd()));
         } else if (request instanceof LockRequest lock) {
@@ -100,16 +103,42 @@ public final class CallTranslator {
             deletions.add(KeyRange.of(unlock.getKey()));
         } else if (request instanceof ResignRequest resign) {
             deletions.add(KeyRange.of(resign.getLeader().getKey()));
-        } else if (request instanceof LeaseRevokeRequest revoke) {
+        } else if (request instanceof LeaseRevokeRequest revoke && revoke.getID() != 0) {
             observations.add(new RevocationSent(seconds, call.copy(), revoke.getID()));
         } else if (request instanceof TxnRequest || request instanceof BatchRequest) {
             if (request.getSerializedSize() == 0) {
                 puts.add(KeyRange.ALL);
                 deletions.add(KeyRange.ALL);
+                atomicPuts.add(KeyRange.ALL);
+            } else if (request instanceof TxnRequest txn) {
+                findAtomicPuts(txn.getSuccessList(), compared(txn));
+                findAtomicPuts(txn.getFailureList(), Stream.empty());
             }
             parts(request).forEach(this::request);
         } else if (request instanceof RequestOp || request instanceof Write) {
             parts(request).forEach(this::request);
+        }
+    }
+
+    private static Stream<KeyRange> compared(TxnRequest txn) {
+        return txn.getCompareList().stream().map(compare -> keys(compare.getKey(), compare.getRangeEnd()));
+    }
+
+    private void findAtomicPuts(List<RequestOp> steps, Stream<KeyRange> compared) {
+        List<KeyRange> known = new ArrayList<>(compared.toList());
+        for (RequestOp step : steps) {
+            if (step.hasRequestRange()) {
+                known.add(keys(
+                        step.getRequestRange().getKey(), step.getRequestRange().getRangeEnd()));
+            } else if (step.hasRequestPut()) {
+                KeyRange key = keys(step.getRequestPut().getKey(), ByteString.EMPTY);
+                if (known.stream().anyMatch(key::overlaps)) {
+                    atomicPuts.add(key);
+                }
+            } else if (step.hasRequestTxn()) {
+                findAtomicPuts(step.getRequestTxn().getSuccessList(), known.stream());
+                findAtomicPuts(step.getRequestTxn().getFailureList(), known.stream());
+            }
         }
     }
 
@@ -133,7 +162,7 @@ public final class CallTranslator {
 
     private void writeSent() {
         if (!puts.isEmpty() || !deletions.isEmpty()) {
-            observations.add(new WriteSent(seconds, call, bounded(puts), bounded(deletions)));
+            observations.add(new WriteSent(seconds, call, bounded(puts), bounded(deletions), bounded(atomicPuts)));
         }
     }
 
@@ -160,6 +189,9 @@ public final class CallTranslator {
             }
         } else if (answer instanceof LeaseGrantResponse grant) {
             observations.add(new LeaseGranted(seconds, grant.getID()));
+        } else if (answer instanceof LeaseRevokeResponse && request.getSerializedSize() == 0) {
+            // The store refuses to revoke the lease 0, so this request was not decoded.
+            observations.add(new RevocationSent(seconds, call.copy(), 0));
         } else if (answer instanceof CompactionResponse && request instanceof CompactionRequest compaction) {
             observations.add(new Compaction(seconds, compaction.getRevision()));
         } else if (answer instanceof LockResponse || answer instanceof CampaignResponse) {
@@ -195,12 +227,16 @@ public final class CallTranslator {
 
     private void delivered(Message request, Message answer) {
         if (request instanceof RangeRequest range) {
-            read(range, revision(answer));
+            read(range, revision(answer), false);
         } else if (request instanceof TxnRequest txn && answer instanceof TxnResponse result) {
-            (result.getSucceeded() ? txn.getSuccessList() : txn.getFailureList())
-                    .stream()
-                            .filter(RequestOp::hasRequestRange)
-                            .forEach(step -> read(step.getRequestRange(), revision(result)));
+            reads(txn, result, revision(result));
+        } else if (request instanceof BatchRequest batch && answer instanceof BatchResponse results) {
+            for (int i = 0; i < Math.min(batch.getWritesCount(), results.getResultsCount()); i++) {
+                WriteResult result = results.getResults(i);
+                if (result.hasTxn()) {
+                    reads(batch.getWrites(i).getTxn(), result.getTxn(), result.getRevision());
+                }
+            }
         } else if (request instanceof WatchCreateRequest watch && answer instanceof WatchResponse result) {
             watch(watch, result);
         } else if (answer instanceof LeaseKeepAliveResponse renewal && renewal.hasHeader() && renewal.getTTL() <= 0) {
@@ -208,14 +244,47 @@ public final class CallTranslator {
         }
     }
 
-    private void read(RangeRequest range, long answeredRevision) {
+    /** A read in a transaction sees only the writes of the steps before it. */
+    private void reads(TxnRequest txn, TxnResponse result, long revision) {
+        boolean writes = changesKeys(result);
+        puts.clear();
+        deletions.clear();
+        for (RequestOp step : executed(txn, result)) {
+            if (step.hasRequestRange()) {
+                RangeRequest range = step.getRequestRange();
+                boolean written = Stream.concat(puts.stream(), deletions.stream())
+                        .anyMatch(keys(range.getKey(), range.getRangeEnd())::overlaps);
+                read(writes ? range.toBuilder().setSerializable(false).build() : range, revision, writes && !written);
+            } else {
+                request(step);
+            }
+        }
+    }
+
+    /** Returns the steps that have run, with those of nested transactions in their place. */
+    private static List<RequestOp> executed(TxnRequest txn, TxnResponse result) {
+        List<RequestOp> branch = result.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
+        List<RequestOp> steps = new ArrayList<>();
+        for (int i = 0; i < Math.min(branch.size(), result.getResponsesCount()); i++) {
+            RequestOp step = branch.get(i);
+            steps.addAll(
+                    step.hasRequestTxn()
+                            ? executed(
+                                    step.getRequestTxn(), result.getResponses(i).getResponseTxn())
+                            : List.of(step));
+        }
+        return steps;
+    }
+
+    private void read(RangeRequest range, long answeredRevision, boolean beforeWrite) {
         boolean ofThePast = range.getRevision() > 0;
         observations.add(new Read(
                 seconds,
                 call.copy(),
                 keys(range.getKey(), range.getRangeEnd()),
                 ofThePast ? range.getRevision() : answeredRevision,
-                range.getSerializable() && !ofThePast));
+                range.getSerializable() && !ofThePast,
+                beforeWrite && !ofThePast));
     }
 
     private void watch(WatchCreateRequest request, WatchResponse answer) {

@@ -17,6 +17,9 @@ public record Entry(
     public static final String STORE = "store";
     public static final String FAULT = "fault";
 
+    /** Ends the row of a write whose answer was lost. */
+    static final String NO_ANSWER = "; it took effect, but the copy got no answer";
+
     /** How strongly a row points to a mistake. */
     public enum Weight {
         ROUTINE,

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The rows of the timeline that fit on the first screen of a report. It has the chosen {@link Moment} with the rows
@@ -35,6 +36,9 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
     private static final int MAX_CANDIDATES = 2000;
     private static final int MAX_FAULTS = 3;
     private static final int MAX_EQUAL_ROWS = 2;
+    /** After a lost answer, this many of the copy's next rows show how it reacted. */
+    private static final int REACTION_ROWS = 5;
+
     private static final Pattern NUMBER = Pattern.compile("\\p{XDigit}{8,}|\\d+");
 
     /** The rows of a fault's beginning and end. */
@@ -54,14 +58,35 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
                 .reduce((earlier, later) -> later)
                 .ifPresent(rows::add);
         rows.add(Entry.of(rowsEnd(entries, failure), failure.name(), "[" + failure.description() + "]"));
-        fill(rows, ranked(entries, core));
+        List<Entry> reaction = reaction(entries, chosen);
+        RepeatedRows repeated = new RepeatedRows(entries);
+        fill(rows, reaction, repeated);
+        fill(
+                rows,
+                ranked(entries, Stream.concat(core.stream(), reaction.stream()).toList()),
+                repeated);
         return new Excerpt(
                 chosen.seconds(),
                 moment.reason(),
                 rows.stream()
                         .sorted(Comparator.comparingDouble(Entry::seconds).thenComparingInt(row -> order(entries, row)))
+                        .map(repeated::withCount)
                         .map(Excerpt::shortened)
                         .toList());
+    }
+
+    /** Returns what the copy did next, if the chosen row is a write whose answer was lost. */
+    private static List<Entry> reaction(List<Entry> entries, Entry chosen) {
+        if (!chosen.text().endsWith(Entry.NO_ANSWER)) {
+            return List.of();
+        }
+        return entries.stream()
+                .filter(entry ->
+                        entry.seconds() > chosen.seconds() && entry.copy().equals(chosen.copy()))
+                .filter(entry -> !entry.text().isBlank())
+                .limit(REACTION_ROWS)
+                .map(Entry::alone)
+                .toList();
     }
 
     /** Returns the closest faults during or just before the core's rows, or else the last recent one. */
@@ -117,7 +142,7 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
         entries.stream()
                 .filter(entry -> !entry.text().isBlank())
                 .filter(entry -> entry.seconds() >= chosen.seconds() - SECONDS_BEFORE || distance(entry, core) < 1)
-                .filter(entry -> entry.seconds() <= chosen.seconds() + SECONDS_AFTER)
+                .filter(entry -> entry.seconds() <= chosen.seconds() + SECONDS_AFTER || distance(entry, core) < 1)
                 .sorted(Comparator.comparingDouble(entry -> distance(entry, core)))
                 .limit(MAX_CANDIDATES)
                 .forEach(entry -> scores.put(entry.alone(), score(entry, core, counts.getOrDefault(kind(entry), 1L))));
@@ -148,15 +173,20 @@ public record Excerpt(double seconds, String reason, List<Entry> entries) {
         return NUMBER.matcher(entry.text()).replaceAll("#");
     }
 
-    private static void fill(Set<Entry> rows, List<Entry> ranked) {
-        int lines = rows.stream().mapToInt(Excerpt::lines).sum();
+    private static void fill(Set<Entry> rows, List<Entry> ranked, RepeatedRows repeated) {
+        int lines =
+                rows.stream().map(repeated::withCount).mapToInt(Excerpt::lines).sum();
         for (Entry next : ranked) {
             long equal = rows.stream()
                     .filter(row ->
                             row.source().equals(next.source()) && row.text().equals(next.text()))
                     .count();
-            if (lines + lines(next) <= MAX_LINES && equal < MAX_EQUAL_ROWS && rows.add(next)) {
-                lines += lines(next);
+            int needed = lines(repeated.withCount(next));
+            if (lines + needed <= MAX_LINES
+                    && equal < MAX_EQUAL_ROWS
+                    && !repeated.isCovered(next, rows)
+                    && rows.add(next)) {
+                lines += needed;
             }
         }
     }

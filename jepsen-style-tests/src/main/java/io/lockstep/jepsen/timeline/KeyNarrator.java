@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.timeline;
 
 import io.lockstep.jepsen.timeline.AuthorFinder.Author;
+import io.lockstep.jepsen.timeline.AuthorFinder.Lease;
 import io.lockstep.jepsen.timeline.Entry.Weight;
 import io.lockstep.jepsen.timeline.Observation.Change;
 import io.lockstep.jepsen.timeline.Observation.Read;
@@ -38,6 +39,9 @@ final class KeyNarrator {
     private final Map<Bytes, NavigableMap<Long, Version>> versions = new HashMap<>();
     private final Map<CopyAndKey, LastRead> lastReads = new LinkedHashMap<>();
     private final Map<String, Entry> lastExpiries = new HashMap<>();
+    /** The first copy that has put a key with each lease. */
+    private final Map<Lease, String> holders = new HashMap<>();
+
     private final Set<Long> expiredLeases = new HashSet<>();
 
     private record Version(Change change, String author, boolean answered, Entry entry) {}
@@ -76,13 +80,19 @@ final class KeyNarrator {
         Version before = versionAt(change.key(), change.revision());
         Entry entry;
         if (!change.deleted()) {
-            entry = unlessAnswered(put(change, author, before), answered);
+            if (change.lease() != 0
+                    && !author.equals(UNKNOWN)
+                    && (before == null || before.change().lease() != change.lease())) {
+                holders.putIfAbsent(authors.leaseOf(change), author);
+            }
+            boolean atomic = candidates.stream().anyMatch(Author::atomic);
+            entry = unlessAnswered(ifDetached(put(change, author, before, atomic), change, before), answered);
         } else if (before == null
                 || before.change().lease() == 0
                 || candidates.stream().anyMatch(Author::proven)) {
             entry = unlessAnswered(deletion(change, author, before), answered);
         } else {
-            entry = endOfLease(change, before, !candidates.isEmpty());
+            entry = endOfLease(change, before, !candidates.isEmpty() || authors.unknownLeaseRevoked(change.seconds()));
         }
         versions.computeIfAbsent(change.key(), key -> new TreeMap<>())
                 .put(change.revision(), new Version(change, author, answered, entry));
@@ -99,7 +109,7 @@ final class KeyNarrator {
     }
 
     private static Entry unlessAnswered(Entry entry, boolean answered) {
-        return answered ? entry : entry.with("; it took effect, but the copy got no answer", Weight.NOTABLE, List.of());
+        return answered ? entry : entry.with(Entry.NO_ANSWER, Weight.NOTABLE, List.of());
     }
 
     private static Entry entry(Change change, String copy, String text) {
@@ -110,9 +120,30 @@ final class KeyNarrator {
         return put.value().size() == 0 ? "" : " = " + put.value().quoted();
     }
 
-    private Entry put(Change change, String author, @Nullable Version before) {
+    private String holder(Change put) {
+        return holders.getOrDefault(authors.leaseOf(put), UNKNOWN);
+    }
+
+    private String withLease(Change put, String author) {
+        if (put.lease() == 0) {
+            return "";
+        }
+        String holder = holder(put);
+        return holder.equals(author) || holder.equals(UNKNOWN) ? " with a lease" : " with the lease of " + holder;
+    }
+
+    private static Entry ifDetached(Entry entry, Change put, @Nullable Version before) {
+        return put.lease() == 0 && before != null && before.change().lease() != 0
+                ? entry.with(
+                        "; this put had no lease, so the key no longer expires",
+                        Weight.SUSPICIOUS,
+                        List.of(before.entry()))
+                : entry;
+    }
+
+    private Entry put(Change change, String author, @Nullable Version before, boolean atomic) {
         String value = equalsValue(change);
-        String lease = change.lease() == 0 ? "" : " with a lease";
+        String lease = withLease(change, author);
         Entry entry = entry(change, author, author + " put " + change.key().quoted() + value + lease);
         if (before == null || before.change().deleted() || author.equals(UNKNOWN)) {
             return entry;
@@ -127,7 +158,8 @@ final class KeyNarrator {
                     : entry;
         }
         LastRead read = lastReads.get(new CopyAndKey(author, change.key()));
-        if (read == null
+        if (atomic
+                || read == null
                 || read.revision() >= before.change().revision()
                 || before.author().equals(UNKNOWN)) {
             return entry;
@@ -150,20 +182,24 @@ final class KeyNarrator {
         if (before.change().lease() == 0) {
             return entry.with(", which " + before.author() + " had put", Weight.ROUTINE, List.of(before.entry()));
         }
+        String holder = holder(before.change());
+        if (holder.equals(author) || holder.equals(UNKNOWN)) {
+            return entry;
+        }
         List<Entry> related = new ArrayList<>(List.of(before.entry()));
         Optional.ofNullable(lastExpiries.get(author)).ifPresent(expiry -> {
             related.add(expiry);
             related.addAll(expiry.related());
         });
-        return entry.with(", which " + before.author() + " held", Weight.HARMFUL, related);
+        return entry.with(", which " + holder + " held", Weight.HARMFUL, related);
     }
 
     /** @param maybeDeleted whether a call with an unknown revision may have deleted the key */
     private Entry endOfLease(Change change, Version before, boolean maybeDeleted) {
-        String holder = before.author();
+        String holder = holder(before.change());
         String key = change.key().quoted();
-        Optional<String> revoker =
-                authors.revoker(before.change().lease(), change.seconds()).map(Entry::nameOf);
+        Optional<String> revoker = authors.revoker(authors.leaseOf(before.change()), change.seconds())
+                .map(Entry::nameOf);
         if (revoker.isPresent()) {
             String lease = revoker.get().equals(holder) ? "its lease" : "the lease of " + holder;
             return entry(change, revoker.get(), revoker.get() + " revoked " + lease + ", which deleted " + key);
@@ -193,10 +229,14 @@ final class KeyNarrator {
             forgetReads(read.copy(), read.keys());
             return entry;
         }
-        Version seen = versionAt(key, read.revision());
+        Version seen = versionAt(key, read.revision() - (read.beforeWrite() ? 1 : 0));
         if (seen != null) {
             String value = seen.change().deleted() ? ", which was missing" : equalsValue(seen.change());
             entry = entry.with(value, Weight.ROUTINE, List.of());
+        }
+        Version after = versionAt(key, read.revision());
+        if (read.beforeWrite() && after != null && after.change().revision() == read.revision()) {
+            return entry.with(", before the same transaction changed it", Weight.ROUTINE, List.of());
         }
         Map.Entry<Long, Version> missed =
                 versions.getOrDefault(key, Collections.emptyNavigableMap()).higherEntry(read.revision());

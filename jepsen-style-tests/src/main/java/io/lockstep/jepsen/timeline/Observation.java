@@ -25,17 +25,28 @@ public sealed interface Observation {
     /** Identifies a call by its copy and the {@link System#nanoTime} of its request. */
     record Call(int copy, long sentNanos) {}
 
-    /** A request that may put or delete these keys. */
-    record WriteSent(double seconds, Call call, List<KeyRange> puts, List<KeyRange> deletions) implements Observation {}
+    /**
+     * A request that may put or delete these keys.
+     *
+     * @param atomicPuts the keys that it reads or compares in the same step as it puts them
+     */
+    record WriteSent(
+            double seconds, Call call, List<KeyRange> puts, List<KeyRange> deletions, List<KeyRange> atomicPuts)
+            implements Observation {}
 
     /** @param revisions those that the call has made; 0 stands for one that the answer does not tell */
     record WriteAnswered(double seconds, Call call, List<Long> revisions, boolean delivered) implements Observation {}
 
-    /** @param revision the one at which the member has read, or 0 if that is unknown */
-    record Read(double seconds, int copy, KeyRange keys, long revision, boolean serializable) implements Observation {}
+    /**
+     * @param revision the one at which the member has read, or 0 if that is unknown
+     * @param beforeWrite whether its own transaction made that revision, but only after this read
+     */
+    record Read(double seconds, int copy, KeyRange keys, long revision, boolean serializable, boolean beforeWrite)
+            implements Observation {}
 
     record LeaseGranted(double seconds, long lease) implements Observation {}
 
+    /** @param lease 0 if the request was not decoded; the time is then that of its answer */
     record RevocationSent(double seconds, int copy, long lease) implements Observation {}
 
     /** A member has answered a keep-alive with a TTL of 0. */

@@ -36,8 +36,9 @@ public record StoreHistory(List<Entry> entries, Set<Long> expiredLeases) {
             if (observation instanceof Change change) {
                 entries.add(keys.change(change));
             } else if (observation instanceof Read read) {
-                watches.read(read);
-                entries.add(keys.read(read));
+                Entry entry = keys.read(read);
+                watches.read(read, entry);
+                entries.add(entry);
             } else if (observation instanceof RenewalRefused refusal) {
                 entries.add(keys.renewalRefused(refusal));
             } else if (observation instanceof WatchCreated creation) {

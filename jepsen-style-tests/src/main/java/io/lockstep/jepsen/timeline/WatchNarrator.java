@@ -6,11 +6,16 @@ import io.lockstep.jepsen.timeline.Observation.Read;
 import io.lockstep.jepsen.timeline.Observation.WatchCompacted;
 import io.lockstep.jepsen.timeline.Observation.WatchCreated;
 import io.lockstep.jepsen.timeline.Observation.WatchDelivered;
+import io.lockstep.jepsen.timeline.Observation.WriteAnswered;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -19,11 +24,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Words the watches of the copies. For each range that a copy watches, it tracks the revision up to which the copy
- * knows the keys, from events or from a read. A later watch of that range that starts beyond it has a gap.
+ * knows the keys, from events or from a read. A later watch of that range that starts beyond it has a gap. So does
+ * a first watch that starts beyond the copy's read of the same range.
  */
 final class WatchNarrator {
     /** Beyond this many ranges, the one that was first watched longest ago is forgotten. */
     private static final int MAX_WATCHES = 500;
+
+    /** A first watch is compared with this many of the latest reads. */
+    private static final int MAX_READS = 1000;
 
     private static final double RELOAD_SECONDS = 2;
     private static final int KEYS_SHOWN = 2;
@@ -32,11 +41,15 @@ final class WatchNarrator {
     private final NavigableMap<Long, List<Change>> changes = new TreeMap<>();
     private final Map<Watch, Position> positions = new LinkedHashMap<>();
     private final NavigableMap<Double, Read> reads = new TreeMap<>();
+    private final Deque<ReadRow> latestReads = new ArrayDeque<>();
+    private final Map<Long, Integer> authorsByRevision = new HashMap<>();
+
+    private record ReadRow(Read read, Entry entry) {}
 
     private record Watch(int copy, KeyRange keys) {}
 
-    /** @param cancellation the row of a compaction that has ended the watch since */
-    private record Position(long revision, @Nullable Entry cancellation) {}
+    /** @param cause the row of a compaction that has ended the watch since, or of the read before a first watch */
+    private record Position(long revision, @Nullable Entry cause) {}
 
     WatchNarrator(List<Observation> observations) {
         for (Observation observation : observations) {
@@ -45,11 +58,19 @@ final class WatchNarrator {
                         .add(change);
             } else if (observation instanceof Read read) {
                 reads.put(read.seconds(), read);
+            } else if (observation instanceof WriteAnswered answer) {
+                answer.revisions()
+                        .forEach(revision ->
+                                authorsByRevision.put(revision, answer.call().copy()));
             }
         }
     }
 
-    void read(Read read) {
+    void read(Read read, Entry entry) {
+        latestReads.addFirst(new ReadRow(read, entry));
+        if (latestReads.size() > MAX_READS) {
+            latestReads.removeLast();
+        }
         advance(read.copy(), read.keys(), read.revision());
     }
 
@@ -81,31 +102,54 @@ final class WatchNarrator {
 
     Entry created(WatchCreated creation) {
         Watch watch = new Watch(creation.copy(), creation.keys());
-        Position old = positions.get(watch);
+        boolean first = !positions.containsKey(watch);
+        Position old = first ? positionOfRead(watch) : positions.get(watch);
         long known = creation.revision() - 1;
-        if (old == null || old.revision() < known) {
+        if (first || old == null || old.revision() < known) {
             positions.put(watch, new Position(known, null));
         }
         if (positions.size() > MAX_WATCHES) {
             positions.remove(positions.keySet().iterator().next());
         }
         String text = Entry.nameOf(watch.copy())
-                + (old == null ? " began to watch " : " resumed its watch on ")
+                + (first ? " began to watch " : " resumed its watch on ")
                 + watch.keys().quoted()
                 + (creation.fromNow() ? " from now, which is revision " : " at revision ")
                 + creation.revision();
-        List<Change> skipped = old == null ? List.of() : between(watch.keys(), old.revision(), known);
+        List<Change> skipped = old == null
+                ? List.of()
+                : between(watch.keys(), old.revision(), known).stream()
+                        .filter(change ->
+                                !first || !Objects.equals(authorsByRevision.get(change.revision()), watch.copy()))
+                        .toList();
         if (old == null || skipped.isEmpty() || readsSoonAfter(creation)) {
             return entry(creation.seconds(), watch, text, List.of());
         }
         List<Bytes> keys =
                 skipped.stream().map(Change::key).distinct().limit(MAX_KEYS).toList();
-        String gap = ", without reading the keys again; it had seen revision " + old.revision() + ", so it missed "
+        String gap = (first ? "; it had read at revision " : ", without reading the keys again; it had seen revision ")
+                + old.revision() + ", so it missed "
                 + skipped.size() + (skipped.size() == 1 ? " change of " : " changes of ")
                 + keys.stream().limit(KEYS_SHOWN).map(Bytes::quoted).collect(Collectors.joining(", "))
                 + (keys.size() > KEYS_SHOWN ? " and others" : "");
         return entry(creation.seconds(), watch, text, keys)
-                .with(gap, Weight.HARMFUL, Stream.ofNullable(old.cancellation()).toList());
+                .with(gap, Weight.HARMFUL, Stream.ofNullable(old.cause()).toList());
+    }
+
+    /** Returns null unless a read of exactly this range is the last that the copy has learnt about its keys. */
+    private @Nullable Position positionOfRead(Watch watch) {
+        if (positions.keySet().stream()
+                .anyMatch(other -> other.copy() == watch.copy() && other.keys().overlaps(watch.keys()))) {
+            return null;
+        }
+        return latestReads.stream()
+                .filter(row ->
+                        row.read().copy() == watch.copy() && row.read().keys().overlaps(watch.keys()))
+                .findFirst()
+                .filter(row ->
+                        row.read().keys().equals(watch.keys()) && row.read().revision() > 0)
+                .map(row -> new Position(row.read().revision(), row.entry()))
+                .orElse(null);
     }
 
     private List<Change> between(KeyRange keys, long after, long upTo) {

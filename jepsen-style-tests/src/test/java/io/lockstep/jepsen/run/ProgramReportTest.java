@@ -91,8 +91,8 @@ final class ProgramReportTest {
     @Test
     void report_ofAFailure_beginsWithItAndWithTheStoresEventsAsText() {
         Bytes key = Bytes.of(ByteString.copyFromUtf8("<blink>"));
-        observations.add(
-                new WriteSent(1, new Call(1, 0), List.of(new KeyRange(key, Bytes.of(ByteString.EMPTY))), List.of()));
+        observations.add(new WriteSent(
+                1, new Call(1, 0), List.of(new KeyRange(key, Bytes.of(ByteString.EMPTY))), List.of(), List.of()));
         observations.add(new Change(1, 2, key, key, 7, false));
         observations.add(new Change(4, 3, key, key, 0, true));
         print("gone\n", 6);

@@ -71,6 +71,36 @@ final class ExcerptTest {
         assertThat(excerpt.entries().get(0).text()).hasSizeLessThan(220).endsWith("…");
     }
 
+    @Test
+    void excerpt_ofALostAnswer_showsTheLateRetry() {
+        IntStream.range(0, 30).forEach(step -> run.put(1, "count", "v" + step));
+        run.putAndLoseAnswer(1, "count", "lost");
+        IntStream.range(0, 10).forEach(step -> run.read(2, "other"));
+        run.read(1, "count").put(1, "count", "retried");
+
+        assertThat(excerpt("wrong").entries())
+                .map(Entry::text)
+                .contains("copy 1 read `count` = `lost`", "copy 1 put `count` = `retried`");
+    }
+
+    @Test
+    void excerpt_ofALargeTransaction_hasOneRowForItWithTheNamedKey() {
+        run.putMany(1, "item/", 100);
+
+        assertThat(excerpt("item/42 is wrong").entries())
+                .filteredOn(row -> row.source().equals(Entry.STORE))
+                .map(Entry::text)
+                .containsExactly("copy 1 put `item/42` = `v42` (likewise for 99 other keys)");
+    }
+
+    @Test
+    void shortKey_isNamedAsAWordOfItsOwn_butANumberOrACommonWordOnlyInQuotes() {
+        run.put(1, "n", "x").put(1, "a", "x").put(1, "2", "x").put(1, "t", "x");
+
+        assertThat(excerpt("n isn't a multiple of 2").reason()).contains("put `n`");
+        assertThat(excerpt("'a' is wrong").reason()).contains("put `a`");
+    }
+
     private Excerpt excerpt(String lastLine) {
         List<Entry> entries = Stream.of(run.entries(), printed, List.of(Entry.of(120, "check", lastLine)))
                 .flatMap(List::stream)

@@ -3,9 +3,15 @@ package io.lockstep.jepsen.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.lockstep.api.LeaseRevokeRequest;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
 import io.lockstep.jepsen.timeline.Observation.Call;
 import io.lockstep.jepsen.timeline.Observation.Change;
 import io.lockstep.jepsen.timeline.Observation.WriteAnswered;
+import io.lockstep.proto.write.BatchRequest;
+import io.lockstep.proto.write.BatchResponse;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -156,6 +162,107 @@ final class StoreHistoryTest {
         assertThat(Transcript.bytes("€".repeat(500_000)).quoted())
                 .isEqualTo("`" + "€".repeat(48) + "…` (1,500,000 bytes)");
         assertThat(Transcript.bytes("x".repeat(999) + "a")).isNotEqualTo(Transcript.bytes("x".repeat(999) + "b"));
+    }
+
+    @Test
+    void add_afterAnOutdatedRead_isRoutine() {
+        run.read(1, "n").put(2, "n", "1");
+        run.call(1, batch("add {key: 'n'}"), results("revision: 3 add {added: true}"), "n", "2");
+
+        assertThat(run.last().text()).isEqualTo("copy 1 put `n` = `2`");
+    }
+
+    @Test
+    void put_inATransaction_isALostUpdateOnlyIfAnotherKeyIsCompared() {
+        String put = " success {request_put {key: 'n'}}}";
+        String done = " txn {succeeded: true responses {response_put {}}}";
+        run.read(1, "n").put(2, "n", "1");
+        run.call(1, batch("txn {compare {key: 'n'}" + put), results("revision: 3" + done), "n", "2");
+        assertThat(run.last().text()).isEqualTo("copy 1 put `n` = `2`");
+
+        run.read(1, "n").put(2, "n", "3");
+        run.call(1, batch("txn {compare {key: 'lock'}" + put), results("revision: 5" + done), "n", "4");
+        assertThat(run.last().text()).contains("overwrote `3`");
+    }
+
+    @Test
+    void read_inATransaction_seesOnlyTheWritesBeforeIt() {
+        Message pop = Transcript.message(
+                TxnRequest.newBuilder(),
+                "success {request_range {key: 'job'}} success {request_delete_range {key: 'job'}}");
+        Message popped = Transcript.message(
+                TxnResponse.newBuilder(),
+                "header {revision: 3} succeeded: true responses {response_range {}} responses {response_delete_range {deleted: 1}}");
+        run.put(1, "job", "work").call(1, pop, popped, "job", "");
+        assertThat(run.last().text()).isEqualTo("copy 1 read `job` = `work`, before the same transaction changed it");
+
+        run.call(
+                1,
+                batch("txn {success {request_put {key: 'job'}} success {request_range {key: 'job'}}}"),
+                results("revision: 4 txn {succeeded: true responses {response_put {}} responses {response_range {}}}"),
+                "job",
+                "new");
+        assertThat(run.last().text()).isEqualTo("copy 1 read `job` = `new`");
+    }
+
+    @Test
+    void lease_ofAKeyThatAnotherCopyUpdates_staysWithItsHolder() {
+        run.putWithLease(1, "k", 7).putWithLease(2, "k", 7);
+        assertThat(run.last().text()).isEqualTo("copy 2 put `k` with the lease of copy 1");
+
+        assertThat(run.vanish("k").last().text()).startsWith("the lease of copy 1 expired");
+    }
+
+    @Test
+    void expiry_afterARefusedRevocationOfLeaseZero_isAnExpiry() {
+        run.putWithLease(1, "k", 7)
+                .send(2, LeaseRevokeRequest.getDefaultInstance())
+                .vanish("k");
+
+        assertThat(run.last().text()).startsWith("the lease of copy 1 expired");
+    }
+
+    @Test
+    void expiry_ofALeaseWhoseIdWasUsedBefore_isAnExpiryOfItsNewHolder() {
+        run.grant(7).putWithLease(1, "k", 7).revoke(1, 7).vanish("k");
+        run.grant(7).putWithLease(2, "k", 7).vanish("k");
+
+        assertThat(run.entries().get(1).text()).startsWith("copy 1 revoked its lease");
+        assertThat(run.last().text()).startsWith("the lease of copy 2 expired");
+    }
+
+    @Test
+    void put_withoutALeaseOverALeasedKey_isUnusual() {
+        run.putWithLease(1, "k", 7).put(1, "k", "x");
+
+        assertThat(run.last().text()).endsWith("this put had no lease, so the key no longer expires");
+        assertThat(run.last().isUnusual()).isTrue();
+    }
+
+    @Test
+    void firstWatch_thatStartsLaterThanTheRead_missesOnlyTheChangesOfOthers() {
+        run.put(1, "lock", "1").read(2, "lock").delete(1, "lock").watch(2, "lock", 4);
+        assertThat(run.last().text())
+                .isEqualTo(
+                        "copy 2 began to watch `lock` at revision 4; it had read at revision 2, so it missed 1 change of `lock`");
+        assertThat(run.last().related()).map(Entry::text).containsExactly("copy 2 read `lock` = `1`");
+
+        assertThat(run.read(1, "own")
+                        .put(1, "own", "x")
+                        .watch(1, "own", 5)
+                        .last()
+                        .isUnusual())
+                .isFalse();
+        assertThat(run.read(1, "k").put(2, "k", "x").watch(1, "k", 5).last().isUnusual())
+                .isFalse();
+    }
+
+    private static Message batch(String write) {
+        return Transcript.message(BatchRequest.newBuilder(), "writes {" + write + "}");
+    }
+
+    private static Message results(String result) {
+        return Transcript.message(BatchResponse.newBuilder(), "results {" + result + "}");
     }
 
     private Transcript behindACompaction() {

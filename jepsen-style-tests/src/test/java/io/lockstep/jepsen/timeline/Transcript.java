@@ -1,8 +1,12 @@
 package io.lockstep.jepsen.timeline;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import io.lockstep.harness.network.CallMessage;
 import io.lockstep.jepsen.timeline.Observation.Call;
 import io.lockstep.jepsen.timeline.Observation.Change;
+import io.lockstep.jepsen.timeline.Observation.LeaseGranted;
 import io.lockstep.jepsen.timeline.Observation.Read;
 import io.lockstep.jepsen.timeline.Observation.RevocationSent;
 import io.lockstep.jepsen.timeline.Observation.WatchCompacted;
@@ -10,6 +14,7 @@ import io.lockstep.jepsen.timeline.Observation.WatchCreated;
 import io.lockstep.jepsen.timeline.Observation.WatchDelivered;
 import io.lockstep.jepsen.timeline.Observation.WriteAnswered;
 import io.lockstep.jepsen.timeline.Observation.WriteSent;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +52,49 @@ final class Transcript {
 
     /** Sends a deletion that never gets an answer. */
     Transcript sendDeletion(int copy, String key) {
-        return add(new WriteSent(++seconds, new Call(copy, observations.size()), List.of(), List.of(keys(key))));
+        return add(new WriteSent(
+                ++seconds, new Call(copy, observations.size()), List.of(), List.of(keys(key)), List.of()));
+    }
+
+    /** Parses a message from protobuf's text format. */
+    static Message message(Message.Builder builder, String text) {
+        try {
+            TextFormat.merge(text, builder);
+        } catch (TextFormat.ParseException e) {
+            throw new UncheckedIOException(e);
+        }
+        return builder.build();
+    }
+
+    /** Sends a request that is refused, or never answered. */
+    Transcript send(int copy, Message request) {
+        observations.addAll(CallTranslator.translate(new CallMessage(0, request, null, true), copy, ++seconds));
+        return this;
+    }
+
+    /** Makes a call that puts this value, or deletes the key if the value is empty. */
+    Transcript call(int copy, Message request, Message answer, String key, String value) {
+        long sent = observations.size();
+        observations.addAll(CallTranslator.translate(new CallMessage(sent, request, null, true), copy, seconds + 0.9));
+        add(change(key, value, 0, value.isEmpty()));
+        observations.addAll(
+                CallTranslator.translate(new CallMessage(sent, request, answer, true), copy, seconds + 0.1));
+        return this;
+    }
+
+    /** Puts this many keys in one transaction. */
+    Transcript putMany(int copy, String prefix, int count) {
+        Call call = new Call(copy, observations.size());
+        add(new WriteSent(++seconds, call, List.of(KeyRange.ALL), List.of(), List.of()));
+        revision++;
+        for (int i = 0; i < count; i++) {
+            add(new Change(seconds, revision, bytes(prefix + i), bytes("v" + i), 0, false));
+        }
+        return add(new WriteAnswered(seconds, call, List.of(revision), true));
+    }
+
+    Transcript grant(long lease) {
+        return add(new LeaseGranted(++seconds, lease));
     }
 
     Transcript revoke(int copy, long lease) {
@@ -60,11 +107,11 @@ final class Transcript {
     }
 
     Transcript read(int copy, String name) {
-        return add(new Read(++seconds, copy, keys(name), revision, false));
+        return add(new Read(++seconds, copy, keys(name), revision, false, false));
     }
 
     Transcript readStale(int copy, String key, long atRevision) {
-        return add(new Read(++seconds, copy, keys(key), atRevision, true));
+        return add(new Read(++seconds, copy, keys(key), atRevision, true, false));
     }
 
     Transcript watch(int copy, String name, long fromRevision) {
@@ -98,7 +145,11 @@ final class Transcript {
         Call call = new Call(copy, observations.size());
         List<KeyRange> keys = List.of(keys(change.key().text()));
         add(new WriteSent(
-                seconds - 0.1, call, change.deleted() ? List.of() : keys, change.deleted() ? keys : List.of()));
+                seconds - 0.1,
+                call,
+                change.deleted() ? List.of() : keys,
+                change.deleted() ? keys : List.of(),
+                List.of()));
         return add(change).add(new WriteAnswered(seconds + 0.1, call, List.of(revision), delivered));
     }
 
