@@ -26,8 +26,8 @@ final class Http2FrameSplitterTest {
 
         assertThat(frames)
                 .containsExactly(
-                        new Frame(0, 0, 1, ByteBuffer.allocate(Http2FrameSplitter.MAX_PAYLOAD_BYTES)),
-                        new Frame(4, 0, 0, ByteBuffer.allocate(0)),
-                        new Frame(1, 0x2c, 3, ByteBuffer.wrap(new byte[] {0x2a})));
+                        new Frame(0, 0, 1, ByteBuffer.allocate(Http2FrameSplitter.MAX_PAYLOAD_BYTES), 48 << 10),
+                        new Frame(4, 0, 0, ByteBuffer.allocate(0), 0),
+                        new Frame(1, 0x2c, 3, ByteBuffer.wrap(new byte[] {0x2a}), 0));
     }
 }
