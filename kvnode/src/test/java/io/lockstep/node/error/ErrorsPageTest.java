@@ -25,97 +25,129 @@ final class ErrorsPageTest {
     private static final List<Row> ROWS = List.of(
             row(
                     Retry.UNSAFE,
-                    "No outcome arrived in time. Check the nodes' disks and network",
+                    "The node did not learn the outcome of the call in time. Check the nodes' disks and network",
                     KvError.TIMEOUT,
                     KvError.TIMEOUT_LEADER_FAILED,
                     KvError.TIMEOUT_CONNECTION_LOST),
             row(
                     Retry.UNSAFE,
-                    "The call was interrupted, perhaps after its write",
+                    "The call was interrupted, possibly after its write had been applied",
                     KvError.LEADER_CHANGED,
                     KvError.STOPPED,
                     KvError.CANCELLED,
                     KvError.ANSWER_UNREAD),
             row(
                     Retry.UNSAFE,
-                    "The write happened, but its answer is too large or compacted",
+                    "The write was applied, but the node can't return its result. Either the result needs too much"
+                            + " memory or time, or the revision that the write read has been compacted",
                     KvError.ANSWER_LOST,
                     KvError.PREVIOUS_VALUES_LOST,
                     KvError.ANSWER_GONE),
             row(
                     Retry.UNSAFE,
-                    "An earlier attempt may have happened. Read the keys before you use a new id",
+                    "This attempt changed nothing, but an earlier attempt of the same write may have been applied."
+                            + " Read the keys to find out before you send the write with a new request id",
                     KvError.TICKET_EXPIRED,
                     KvError.SEQUENCE_PASSED),
-            row(Retry.SAFE, "An election is running, or the node reaches no majority", KvError.NO_LEADER),
+            row(
+                    Retry.SAFE,
+                    "A leader election is in progress, or the node can't reach a majority of the voting members",
+                    KvError.NO_LEADER),
             row(Retry.SAFE, "The node is [overloaded](limits.md)", KvError.TOO_MANY_REQUESTS, KvError.ANSWERS_WAIT),
             row(
                     Retry.SAFE,
-                    "The node is not up to date",
+                    "The node, or the learner that you want to promote, has not caught up yet. A lookup by time also"
+                            + " fails while the node is still reading the timestamps of its revisions",
                     KvError.CATCHING_UP,
                     KvError.STALENESS_NOT_PROVEN,
                     KvError.TIMES_UNREAD,
                     KvError.LEARNER_NOT_READY),
             row(
                     Retry.SAFE,
-                    "The call needs another node",
+                    "This node can't serve the call, because it is a learner, is not the leader, or has no private"
+                            + " key to sign tokens with. Send the call to another node",
                     KvError.LEARNER_NOT_SUPPORTED,
                     KvError.LEARNER_NOT_SUPPORTED_SINCE_3_6,
                     KvError.NOT_LEADER,
                     KvError.TOKENS_NOT_ISSUED_HERE),
-            row(Retry.SAFE, "The read or its client is too slow", KvError.VIEW_TOO_OLD, KvError.CLIENT_TAKES_NOTHING),
             row(
                     Retry.SAFE,
-                    "The token is missing or outdated. Log in first",
+                    "The read took too long, or the client stopped reading from its stream. Read fewer keys at a"
+                            + " time, or open the stream again",
+                    KvError.VIEW_TOO_OLD,
+                    KvError.CLIENT_TAKES_NOTHING),
+            row(
+                    Retry.SAFE,
+                    "The call has no auth token, or its token is no longer valid. Log in, and then retry. Adding a"
+                            + " user without a name also fails with `user name is empty`",
                     KvError.INVALID_AUTH_TOKEN,
                     KvError.AUTH_OLD_REVISION,
                     KvError.USER_EMPTY),
             row(
                     Retry.SAFE,
-                    "The call needs the leading [site](../operate/sites.md)",
+                    "Only the leading [site](../operate/sites.md) can serve this call, and this node belongs to"
+                            + " another site",
                     KvError.SITE_FOLLOWS,
                     KvError.SITE_SUPERSEDED),
             row(
                     Retry.SAFE,
-                    "The other site is unreachable or lags",
+                    "The call depends on the other site, which is unreachable or has not caught up yet",
                     KvError.SITE_UNCONFIRMED,
                     KvError.SOURCE_UNREACHABLE,
                     KvError.SITE_NOT_READY),
             row(
                     Retry.SAFE,
-                    "Changing the members now would risk the majority, or the target of `move-leader` is unreachable",
+                    "Changing the membership now could leave the cluster without a quorum, or an earlier change is"
+                            + " still in progress. `move-leader` also fails with `unhealthy cluster` if its target is"
+                            + " unreachable",
                     KvError.UNHEALTHY,
                     KvError.NOT_ENOUGH_STARTED,
                     KvError.MEMBER_CHANGE_UNFINISHED),
-            row(Retry.SAFE, "Your application's election has no candidate", KvError.NOBODY_ELECTED),
+            row(
+                    Retry.SAFE,
+                    "No client is campaigning in the election that your application asked about. This error is not"
+                            + " about the cluster's Raft leader",
+                    KvError.NOBODY_ELECTED),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "That history is [gone](data-model.md#compaction). Read the current keys, and watch from there",
+                    "A [compaction](data-model.md#compaction) has discarded the revision that you asked for. Read the"
+                            + " current keys again, and watch from the revision after that read",
                     KvError.COMPACTED),
-            row(Retry.SAFE_AFTER_A_FIX, "The node has not reached that revision", KvError.FUTURE_REVISION),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The time fits several revisions. Name a revision instead",
+                    "The revision that you asked for is newer than the node's current revision",
+                    KvError.FUTURE_REVISION),
+            row(
+                    Retry.SAFE_AFTER_A_FIX,
+                    "Because a clock was wrong, the time that you asked for matches several revisions. Specify a"
+                            + " revision instead of a time",
                     KvError.TIME_AMBIGUOUS),
-            row(Retry.SAFE_AFTER_A_FIX, "One revision changed too much to be sent", KvError.REVISION_TOO_LARGE),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The quota or the disk is full. [Free space, and disarm the alarm](../operate/alarms.md). With etcd, the write may have happened",
+                    "A single revision contains more changes than the node can send to a watch",
+                    KvError.REVISION_TOO_LARGE),
+            row(
+                    Retry.SAFE_AFTER_A_FIX,
+                    "The store has reached its quota, or a node's disk is nearly full. [Free some space, and disarm"
+                            + " the alarm](../operate/alarms.md). If the server is etcd, the write may have been"
+                            + " applied",
                     KvError.NO_SPACE),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The disk is nearly full",
+                    "The node's disk does not have enough free space for the defragmentation, or for a large response",
                     KvError.NO_SPACE_TO_DEFRAGMENT,
                     KvError.ANSWER_NOT_WRITTEN),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The lease or the lock has ended",
+                    "The lease does not exist, usually because it has expired or was revoked. For a lock or an"
+                            + " election, the client's key no longer exists, so the client neither holds the lock nor"
+                            + " is the leader",
                     KvError.LEASE_NOT_FOUND,
                     KvError.SESSION_EXPIRED,
                     KvError.NOT_ELECTED),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The request exceeds a [limit](limits.md)",
+                    "The request exceeds one of the [limits](limits.md)",
                     KvError.REQUEST_TOO_LARGE,
                     KvError.TOO_MANY_OPS,
                     KvError.COMMAND_CHANGES_TOO_MUCH,
@@ -126,40 +158,49 @@ final class ErrorsPageTest {
                     KvError.PASSWORD_TOO_LONG),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The call reads too many keys",
+                    "The call reads so many keys that its response would be too large or would take too long. Read"
+                            + " fewer keys at a time",
                     KvError.ANSWER_TOO_LARGE,
                     KvError.ANSWER_TOO_LONG,
                     KvError.TXN_READS_TOO_LONG,
                     KvError.LEASE_LIST_TOO_LONG),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "There is no space for another one",
+                    "The cluster has reached its limit on the keys of one lease, or on the number of leases, users,"
+                            + " roles, permissions, alarms or learners",
                     KvError.LEASE_FULL,
                     KvError.TOO_MANY_LEASES,
                     KvError.TOO_MANY_USERS,
                     KvError.TOO_MANY_ALARMS,
                     KvError.TOO_MANY_LEARNERS),
-            row(Retry.SAFE_AFTER_A_FIX, "A transaction writes one key twice", KvError.DUPLICATE_KEY),
+            row(Retry.SAFE_AFTER_A_FIX, "The transaction writes the same key more than once", KvError.DUPLICATE_KEY),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "A put keeps the value or lease of a missing key, or a transaction's step is empty",
+                    "A put with `ignore_value` or `ignore_lease` refers to a key that does not exist, or the"
+                            + " transaction contains an empty operation",
                     KvError.KEY_NOT_FOUND),
-            row(Retry.SAFE_AFTER_A_FIX, "The value is not a number, or would overflow", KvError.CANNOT_ADD),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The user has no [access](../operate/security.md)",
+                    "The key's current value is not a 64-bit integer, or the addition would overflow",
+                    KvError.CANNOT_ADD),
+            row(
+                    Retry.SAFE_AFTER_A_FIX,
+                    "The user name or the password is wrong, or the user's roles don't [allow this"
+                            + " call](../operate/security.md)",
                     KvError.AUTH_FAILED,
                     KvError.PERMISSION_DENIED),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "Auth is off, or would lack its root user, or a permission's range is empty",
+                    "The call requires authentication to be enabled, or it would leave authentication enabled without"
+                            + " a `root` user that has the `root` role. Granting a permission on an empty key range"
+                            + " also fails with `invalid auth management`",
                     KvError.AUTH_NOT_ENABLED,
                     KvError.ROOT_USER_NOT_EXIST,
                     KvError.ROOT_ROLE_NOT_EXIST,
                     KvError.INVALID_AUTH_MANAGEMENT),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The name or id is taken",
+                    "The name, id or peer URL in the request is already in use",
                     KvError.LEASE_EXISTS,
                     KvError.USER_ALREADY_EXISTS,
                     KvError.ROLE_ALREADY_EXISTS,
@@ -169,7 +210,8 @@ final class ErrorsPageTest {
                     KvError.REQUEST_ID_REUSED),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The request names something that does not exist",
+                    "The request refers to a user, role, permission, member, service or method that does not exist,"
+                            + " or it revokes something that was not granted",
                     KvError.USER_NOT_FOUND,
                     KvError.ROLE_NOT_FOUND,
                     KvError.ROLE_NOT_GRANTED,
@@ -179,13 +221,16 @@ final class ErrorsPageTest {
                     KvError.UNKNOWN_METHOD),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The change is impossible for that [node](../operate/members.md)",
+                    "The change is not possible for that [member](../operate/members.md). Only a learner can be"
+                            + " promoted, only a voting member can become the leader, and a member can't start again"
+                            + " with a different data directory",
                     KvError.NOT_A_LEARNER,
                     KvError.BAD_LEADER_TRANSFEREE,
                     KvError.MEMBER_CLAIMED),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "An [upgrade](../operate/upgrading.md) is unfinished",
+                    "A member still runs older software, or the [upgrade](../operate/upgrading.md) has not been"
+                            + " completed with `kv upgrade finish`",
                     KvError.NOT_ALL_UPDATED,
                     KvError.MEMBER_TOO_OLD,
                     KvError.UPGRADE_UNFINISHED,
@@ -193,45 +238,51 @@ final class ErrorsPageTest {
                     KvError.PEER_URL_FIXED),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "A node's data needs [recovery](../operate/recovery.md)",
+                    "A node's data is corrupt, or its files are damaged. See [recovery](../operate/recovery.md)",
                     KvError.CORRUPT,
                     KvError.DAMAGED),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "etcd would [misread](../operate/from-etcd.md) the snapshot; the message has the cause",
+                    "The node refuses to save a snapshot [in etcd's format](../operate/from-etcd.md), because etcd"
+                            + " would not read the data correctly. The rest of the message gives the reason",
                     KvError.NOT_EXPORTABLE),
-            row(Retry.SAFE_AFTER_A_FIX, "The cluster was restored or replaced", KvError.OTHER_CLUSTER),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "See `kv site status`",
+                    "The client's session began in another cluster, or before this cluster was restored or replaced."
+                            + " Start a new session",
+                    KvError.OTHER_CLUSTER),
+            row(
+                    Retry.SAFE_AFTER_A_FIX,
+                    "The call conflicts with the current role or history of a site. Run `kv site status` to see the"
+                            + " state of the sites",
                     KvError.SITE_REFUSED,
                     KvError.SITE_CHANGED,
                     KvError.NOT_NEXT_REVISION,
                     KvError.SHARE_PAGE_LATE),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The request breaks a rule of [shared prefixes](shared-prefixes.md)",
+                    "The request violates one of the rules for [shared prefixes](shared-prefixes.md)",
                     KvError.SHARE_REFUSED,
                     KvError.SHARED_WRITE_REFUSED,
                     KvError.SHARE_REQUEST_INVALID,
                     KvError.ACK_WITHOUT_SITES),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "etcd's downgrade is not offered",
+                    "Lockstep does not support etcd's procedure for downgrading a cluster",
                     KvError.DOWNGRADE_VERSION_FORMAT,
                     KvError.DOWNGRADE_TARGET_INVALID,
                     KvError.NO_INFLIGHT_DOWNGRADE,
                     KvError.DOWNGRADE_NOT_OFFERED),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "A field is missing",
+                    "A required field of the request is missing or empty",
                     KvError.KEY_NOT_PROVIDED,
                     KvError.ROLE_EMPTY,
                     KvError.PERMISSION_NOT_GIVEN,
                     KvError.LEADER_KEY_MISSING),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "A field or header is invalid",
+                    "A field or a header of the request has an invalid value",
                     KvError.INVALID_CLIENT_API_VERSION,
                     KvError.INVALID_SORT_OPTION,
                     KvError.MEMBER_URLS_INVALID,
@@ -244,7 +295,7 @@ final class ErrorsPageTest {
                     KvError.ALARM_UNKNOWN),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "The request's options exclude each other",
+                    "The request combines options that can't be used together",
                     KvError.VALUE_PROVIDED,
                     KvError.LEASE_PROVIDED,
                     KvError.STREAM_SORTED,
