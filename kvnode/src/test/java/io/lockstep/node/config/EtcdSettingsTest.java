@@ -26,7 +26,7 @@ import picocli.CommandLine;
 
 /** etcd's settings, written as etcd takes them. */
 class EtcdSettingsTest {
-    private static final String TABLE_HEAD = "| etcd's setting | fate | why, or what to do |\n|---|---|---|\n";
+    private static final String TABLE_HEAD = "| etcd's setting | treatment | explanation |\n|---|---|---|\n";
 
     @TempDir
     Path directory;
@@ -61,7 +61,7 @@ class EtcdSettingsTest {
     }
 
     @Test
-    void everySettingInTheSourcesOfEtcd_hasAFate() throws IOException {
+    void everySettingInTheSourcesOfEtcd_hasATreatment() throws IOException {
         List<List<String>> lines = Files.readAllLines(Path.of("src/test/resources/etcd/settings.txt")).stream()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> List.of(line.split(" ", -1)))
@@ -87,12 +87,12 @@ class EtcdSettingsTest {
     }
 
     @Test
-    void noSetting_hasTwoFates() {
+    void noSetting_hasTwoTreatments() {
         assertThat(Stream.concat(rowNames(), Settings.names().stream())).doesNotHaveDuplicates();
     }
 
     @Test
-    void docs_haveTheTableOfFates() throws IOException {
+    void docs_haveTheTableOfTreatments() throws IOException {
         String right = EtcdSettings.rows().stream()
                 .map(EtcdSettingsTest::row)
                 .collect(Collectors.joining("", TABLE_HEAD, "\n"));
@@ -103,20 +103,25 @@ class EtcdSettingsTest {
     }
 
     private static String row(EtcdSettings.Row row) {
-        String fate;
+        String cells;
         if (row.treatment() instanceof SettingTreatment.Renamed renamed) {
-            fate = "works | the same as `--" + renamed.setting() + "`";
+            cells = "works | This is an alias for `--" + renamed.setting() + "`";
         } else if (row.treatment() instanceof SettingTreatment.Refused refused) {
-            fate = "refused | " + refused.advice();
+            cells = "refused | " + asTableCell(refused.advice());
         } else {
-            fate = "ignored | " + ((SettingTreatment.Ignored) row.treatment()).why();
+            cells = "ignored | " + ((SettingTreatment.Ignored) row.treatment()).why();
         }
-        return row.names().stream().collect(Collectors.joining("`, `", "| `", "` | ")) + fate + " |\n";
+        return row.names().stream().collect(Collectors.joining("`, `", "| `", "` | ")) + cells + " |\n";
+    }
+
+    /** The advice continues an error message, so it begins in lower case and has no Markdown. */
+    private static String asTableCell(String advice) {
+        return Character.toUpperCase(advice.charAt(0)) + advice.substring(1).replaceAll("--[a-z-]+", "`$0`");
     }
 
     @Test
     @Tag("slow")
-    void everyRow_asFlagVariableAndLine_meetsTheSameFate() {
+    void everyRow_asFlagVariableAndLine_getsTheSameTreatment() {
         for (EtcdSettings.Row row : EtcdSettings.rows()) {
             for (String name : row.names()) {
                 String variable = "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');

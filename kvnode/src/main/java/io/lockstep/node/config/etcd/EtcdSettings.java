@@ -74,56 +74,87 @@ public final class EtcdSettings {
                 new SettingTreatment.Renamed("experimental-watch-progress-notify-interval"));
         add("max-learners", new SettingTreatment.Renamed("experimental-max-learners"));
 
-        refuse("discovery discovery-endpoints", NEVER, "name the members with initial-cluster or discovery-srv");
-        refuse("proxy", OFF, "a node is always a member; clients may name several endpoints");
-        refuse("config", NEVER, "name the file with config-file");
+        refuse(
+                "discovery discovery-endpoints",
+                NEVER,
+                "list the initial members in --initial-cluster, or use DNS discovery with --discovery-srv");
+        refuse(
+                "proxy",
+                OFF,
+                "a node is always a member and can't run as a proxy, so give your clients the members' endpoints"
+                        + " instead");
+        refuse("config", NEVER, "use --config-file to specify the configuration file");
 
-        ignore("enable-v2 enable-v2v3", "only the v3 API is served; in Patroni, use the section etcd3");
-        ignore("""
+        ignore(
+                "enable-v2 enable-v2v3",
+                "Lockstep serves only the v3 API. If you use Patroni, configure it with its `etcd3` section");
+        ignore(
+                """
                 backend-batch-interval backend-batch-limit backend-bbolt-freelist-type
                 bootstrap-defrag-threshold-megabytes compaction-batch-limit compaction-sleep-interval memory-mlock
-                stop-grpc-service-on-defrag txn-mode-write-with-shared-buffer""", "they tune bbolt; the state is in RocksDB");
+                stop-grpc-service-on-defrag txn-mode-write-with-shared-buffer""",
+                "These settings tune bbolt, which is etcd's storage engine. Lockstep stores its data in RocksDB");
         ignore(
                 "wal-dir max-wals max-snapshots snapshot-catchup-entries snapshot-catch-up-entries",
-                "the log is in data-dir; snapshot-log-bytes and log-margin bound it");
-        ignore("unsafe-no-fsync", "the log is always synced");
+                "The Raft log is always stored in `--data-dir`. To limit its size, use `--snapshot-log-bytes` and"
+                        + " `--log-margin`");
+        ignore("unsafe-no-fsync", "Lockstep always syncs the Raft log to disk");
         ignore(
                 "initial-corrupt-check compact-hash-check-enabled compact-hash-check-time",
-                "states are compared when a member starts, and as often as corrupt-check-time says");
+                "Lockstep compares the members' data when a member starts, and then at the interval that"
+                        + " `--corrupt-check-time` sets");
         ignore(
                 "enable-lease-checkpoint enable-lease-checkpoint-persist",
-                "a lease normally keeps its remaining time when the leader changes");
-        ignore("pre-vote strict-reconfig-check", "always on");
-        ignore("""
+                "Even without these settings, a lease normally keeps its remaining TTL when the leader changes");
+        ignore(
+                "pre-vote strict-reconfig-check",
+                "Pre-vote and the strict checks of membership changes are always enabled");
+        ignore(
+                """
                 initial-election-tick-advance grpc-keepalive-min-time
                 raft-read-timeout raft-write-timeout socket-reuse-address socket-reuse-port
-                grpc-additional-server-options""", "Lockstep has its own timers and socket options");
-        ignore("client-cert-file client-key-file", "a node never connects to its own client port");
+                grpc-additional-server-options""",
+                "Lockstep uses its own timers and socket options instead of these");
+        ignore(
+                "client-cert-file client-key-file",
+                "A node never connects to its own client port, so it needs no client certificate for that port");
         ignore(
                 "skip-client-san-verification peer-skip-client-san-verification",
-                "a caller's address is never compared with its certificate");
-        ignore("""
-                logger log-outputs log-output log-package-levels debug enable-log-rotation log-rotation-config-json""", "the log goes to standard error; log-level and log-format apply");
+                "Lockstep never checks the address of a connecting client or peer against its certificate, so there"
+                        + " is no check to skip");
+        ignore(
+                """
+                logger log-outputs log-output log-package-levels debug enable-log-rotation log-rotation-config-json""",
+                "A node always writes its log messages to standard error. Use `--log-level` and `--log-format` to"
+                        + " configure them");
         ignore(
                 "ca-file peer-ca-file",
-                "etcd has ignored these lines since 3.4; to check certificates, use trusted-ca-file");
-        ignore(MISNAMED, "etcd ignores it too; the line is named client-cert-auth");
-        ignore("metrics", "all metrics are always served");
-        ignore("""
+                "etcd itself has ignored these lines of the configuration file since version 3.4. To verify"
+                        + " certificates, use `trusted-ca-file` instead");
+        ignore(MISNAMED, "etcd ignores this line too. The correct name within that section is `client-cert-auth`");
+        ignore("metrics", "A node always serves all of its metrics, so there is no level of detail to choose");
+        ignore(
+                """
                 enable-pprof enable-distributed-tracing distributed-tracing-address distributed-tracing-instance-id
-                distributed-tracing-sampling-rate distributed-tracing-service-name""", "the server has neither Go's profiles nor traces");
+                distributed-tracing-sampling-rate distributed-tracing-service-name""",
+                "Lockstep offers neither Go's pprof profiles nor distributed tracing");
         ignore(
                 "v2-deprecation downgrade-check-time next-cluster-version-compatible",
-                "they concern upgrades between versions of etcd");
-        ignore("""
+                "These settings only concern moving from one version of etcd to another");
+        ignore(
+                """
                 discovery-cacert discovery-cert discovery-config discovery-dial-timeout discovery-fallback
                 discovery-insecure-skip-tls-verify discovery-insecure-transport discovery-keepalive-time
                 discovery-keepalive-timeout discovery-key discovery-password discovery-proxy discovery-request-timeout
                 discovery-token discovery-user proxy-dial-timeout proxy-failure-wait proxy-read-timeout
-                proxy-refresh-interval proxy-write-timeout""", "they have no effect without discovery, discovery-endpoints or proxy");
-        ignore("""
+                proxy-refresh-interval proxy-write-timeout""",
+                "These settings have an effect only together with `discovery`, `discovery-endpoints` or `proxy`,"
+                        + " which Lockstep does not support");
+        ignore(
+                """
                 cluster-active-size cluster-remove-delay cluster-sync-interval force max-result-buffer
-                max-retry-attempts peer-election-timeout peer-heartbeat-interval retry-interval snapshot v vv""", "etcd ignores them too");
+                max-retry-attempts peer-election-timeout peer-heartbeat-interval retry-interval snapshot v vv""",
+                "etcd itself ignores these settings too");
     }
 
     private final Set<String> own;
