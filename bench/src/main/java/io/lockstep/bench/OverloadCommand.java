@@ -81,7 +81,7 @@ final class OverloadCommand extends ClusterBenchCommand {
     @Mixin
     LoadOptions options = new LoadOptions(4_096);
 
-    private record Criterion(String what, Object seen, String wanted, boolean held) {}
+    private record Criterion(String name, Object seen, String wanted, boolean held) {}
 
     @Override
     boolean measure() throws IOException, InterruptedException {
@@ -170,7 +170,7 @@ final class OverloadCommand extends ClusterBenchCommand {
                         "<= " + RECOVERED_WITHIN_SECONDS,
                         recoveredSecond > 0 && recoveredSecond <= RECOVERED_WITHIN_SECONDS));
         TextTable table = new TextTable("", "seen", "wanted", "");
-        criteria.forEach(each -> table.row(each.what(), each.seen(), each.wanted(), each.held() ? "yes" : "NO"));
+        criteria.forEach(each -> table.row(each.name(), each.seen(), each.wanted(), each.held() ? "yes" : "NO"));
         printLine(table);
         return criteria.stream().allMatch(Criterion::held);
     }

@@ -82,7 +82,7 @@ final class MutantsCommand implements Callable<Integer> {
                     String.format(
                             "| %s: %s | %s | %s | %d of %d | %.1f | %s |",
                             mutant.name(),
-                            mutant.what(),
+                            mutant.description(),
                             mutant.workload(),
                             mutant.faults(),
                             findings.found(),

@@ -30,7 +30,7 @@ public final class CounterChecker {
         List<Moment> answered = new ArrayList<>();
         List<Moment> tried = new ArrayList<>();
         for (TimedCall<Use> call : calls) {
-            if (call.what() instanceof Add add) {
+            if (call.action() instanceof Add add) {
                 tried.add(new Moment(call.invokedNanos(), add.amount()));
                 if (!call.open()) {
                     answered.add(new Moment(call.returnedNanos(), add.amount()));
@@ -41,7 +41,7 @@ public final class CounterChecker {
         Sums most = new Sums(tried);
         int reads = 0;
         for (TimedCall<Use> call : calls) {
-            if (call.what() instanceof Read read) {
+            if (call.action() instanceof Read read) {
                 reads++;
                 long low = least.before(call.invokedNanos());
                 long high = most.before(call.returnedNanos());

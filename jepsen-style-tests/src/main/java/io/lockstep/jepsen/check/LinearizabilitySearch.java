@@ -133,7 +133,7 @@ public final class LinearizabilitySearch<S, C> {
         }
 
         private boolean take(Entry call) {
-            S after = model.step(state, calls.get(call.id).what());
+            S after = model.step(state, calls.get(call.id).action());
             if (after == null) {
                 return false;
             }

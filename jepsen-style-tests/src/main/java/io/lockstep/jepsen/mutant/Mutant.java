@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 /**
  * A bug to plant in the server or the Java client: a patch whose header describes the test that must find it.
  *
- * @param what a description of the bug
+ * @param description what the bug does
  * @param checkers a pattern for the names of checkers, one of which must report the bug
  */
 public record Mutant(
-        String name, String what, String workload, String faults, int seconds, Pattern checkers, Path patch) {
+        String name, String description, String workload, String faults, int seconds, Pattern checkers, Path patch) {
     private static final String ENDING = ".patch";
     private static final String OF_CLIENT = "+++ b/kvclient/";
 

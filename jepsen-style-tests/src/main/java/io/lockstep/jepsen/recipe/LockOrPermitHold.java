@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.recipe;
 
+import com.google.gson.annotations.SerializedName;
 import io.lockstep.jepsen.check.ChartInterval;
 import java.util.List;
 import java.util.Locale;
@@ -7,7 +8,7 @@ import java.util.Locale;
 /**
  * One hold of a lock or a permit, or one term of a latch, as its holder saw it. Times are {@link System#nanoTime}.
  *
- * @param what the key prefix of the lock, semaphore or latch
+ * @param prefix the key prefix of the lock, semaphore or latch; saved histories use its older name
  * @param holder a unique name for this hold
  * @param share how much of the capacity the hold takes: all of it for a writer, 1 for a reader or a permit
  * @param revision a revision at which the hold was valid, or {@link #UNKNOWN_REVISION} if only its writes show one
@@ -16,7 +17,7 @@ import java.util.Locale;
  * @param marks the fenced writes that the holder made
  */
 public record LockOrPermitHold(
-        String what,
+        @SerializedName("what") String prefix,
         String holder,
         int share,
         int capacity,
@@ -39,8 +40,8 @@ public record LockOrPermitHold(
     }
 
     /** Returns the key to which all holders of this lock or semaphore make their fenced writes. */
-    public static String fencedKeyOf(String what) {
-        return what + ".marks";
+    public static String fencedKeyOf(String prefix) {
+        return prefix + ".marks";
     }
 
     ChartInterval picture() {
@@ -55,7 +56,7 @@ public record LockOrPermitHold(
                 holder,
                 share,
                 capacity,
-                what,
+                prefix,
                 (heldNanos - acquiredNanos) / 1e9,
                 revision == UNKNOWN_REVISION ? "" : ", from revision " + revision);
     }

@@ -31,15 +31,15 @@ public final class MutualExclusionChecker {
     /** @param driftNanos how much earlier than its holder expects a lease may end, because of clock drift */
     public static CheckResult check(List<LockOrPermitHold> holds, EventLog log, long driftNanos) {
         MutualExclusionChecker checker = new MutualExclusionChecker(log, driftNanos);
-        Map<String, List<LockOrPermitHold>> byName = new TreeMap<>();
-        holds.forEach(hold ->
-                byName.computeIfAbsent(hold.what(), what -> new ArrayList<>()).add(hold));
+        Map<String, List<LockOrPermitHold>> byPrefix = new TreeMap<>();
+        holds.forEach(hold -> byPrefix.computeIfAbsent(hold.prefix(), prefix -> new ArrayList<>())
+                .add(hold));
         List<String> summaries = new ArrayList<>();
-        byName.forEach((what, same) -> {
-            int most = checker.checkOne(what, same);
+        byPrefix.forEach((prefix, same) -> {
+            int most = checker.checkOne(prefix, same);
             summaries.add(String.format(
                     "%s: %d holds, at most %d of %d",
-                    what, same.size(), most, same.get(0).capacity()));
+                    prefix, same.size(), most, same.get(0).capacity()));
         });
         if (holds.isEmpty()) {
             checker.violations.inconclusive("nobody ever held anything");
@@ -48,8 +48,8 @@ public final class MutualExclusionChecker {
         return checker.violations.result(NAME, String.join("; ", summaries));
     }
 
-    private int checkOne(String what, List<LockOrPermitHold> holds) {
-        Map<String, Long> written = written(LockOrPermitHold.fencedKeyOf(what));
+    private int checkOne(String prefix, List<LockOrPermitHold> holds) {
+        Map<String, Long> written = written(LockOrPermitHold.fencedKeyOf(prefix));
         List<HeldInterval<LockOrPermitHold>> byRevision = new ArrayList<>();
         List<HeldInterval<LockOrPermitHold>> byTime = new ArrayList<>();
         for (LockOrPermitHold hold : holds) {

@@ -48,7 +48,7 @@ final class JepsenHistoriesTest {
                         end != null && end.type().equals("fail") ? null : new CounterChecker.Add((Long) call.value()))
                 .calls(lines("elle-cli/jepsen/counter.edn"));
         long sum = adds.stream()
-                .mapToLong(call -> ((CounterChecker.Add) call.what()).amount())
+                .mapToLong(call -> ((CounterChecker.Add) call.action()).amount())
                 .sum();
         assertThat(sum).isPositive();
         assertThat(withRead(adds, sum).verdict()).isEqualTo(Verdict.VALID);

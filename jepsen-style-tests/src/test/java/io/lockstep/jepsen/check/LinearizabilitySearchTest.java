@@ -75,7 +75,7 @@ final class LinearizabilitySearchTest {
         for (int i = 0; i < calls.size(); i++) {
             State next = used[i] || !mayComeNext(calls, used, i)
                     ? null
-                    : new RegisterModel().step(state, calls.get(i).what());
+                    : new RegisterModel().step(state, calls.get(i).action());
             if (next != null) {
                 used[i] = true;
                 boolean found = anyOrder(calls, used, next);

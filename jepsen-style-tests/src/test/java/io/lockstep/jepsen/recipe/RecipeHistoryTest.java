@@ -58,6 +58,7 @@ final class RecipeHistoryTest {
     @Test
     void json_readAgain_isTheSame() {
         Gson gson = new Gson();
+        assertThat(gson.toJson(history("a"))).as("the name in older histories").contains("\"what\":");
         assertThat(gson.fromJson(gson.toJson(history("a")), RecipeHistory.class))
                 .isEqualTo(history("a"));
     }
