@@ -88,12 +88,10 @@ public final class EtcdSettings {
         ignore(
                 "enable-v2 enable-v2v3",
                 "Lockstep serves only the v3 API. If you use Patroni, configure it with its `etcd3` section");
-        ignore(
-                """
+        ignore("""
                 backend-batch-interval backend-batch-limit backend-bbolt-freelist-type
                 bootstrap-defrag-threshold-megabytes compaction-batch-limit compaction-sleep-interval memory-mlock
-                stop-grpc-service-on-defrag txn-mode-write-with-shared-buffer""",
-                "These settings tune bbolt, which is etcd's storage engine. Lockstep stores its data in RocksDB");
+                stop-grpc-service-on-defrag txn-mode-write-with-shared-buffer""", "These settings tune bbolt, which is etcd's storage engine. Lockstep stores its data in RocksDB");
         ignore(
                 "wal-dir max-wals max-snapshots snapshot-catchup-entries snapshot-catch-up-entries",
                 "The Raft log is always stored in `--data-dir`. To limit its size, use `--snapshot-log-bytes` and"
@@ -109,12 +107,10 @@ public final class EtcdSettings {
         ignore(
                 "pre-vote strict-reconfig-check",
                 "Pre-vote and the strict checks of membership changes are always enabled");
-        ignore(
-                """
+        ignore("""
                 initial-election-tick-advance grpc-keepalive-min-time
                 raft-read-timeout raft-write-timeout socket-reuse-address socket-reuse-port
-                grpc-additional-server-options""",
-                "Lockstep uses its own timers and socket options instead of these");
+                grpc-additional-server-options""", "Lockstep uses its own timers and socket options instead of these");
         ignore(
                 "client-cert-file client-key-file",
                 "A node never connects to its own client port, so it needs no client certificate for that port");
@@ -133,11 +129,9 @@ public final class EtcdSettings {
                         + " certificates, use `trusted-ca-file` instead");
         ignore(MISNAMED, "etcd ignores this line too. The correct name within that section is `client-cert-auth`");
         ignore("metrics", "A node always serves all of its metrics, so there is no level of detail to choose");
-        ignore(
-                """
+        ignore("""
                 enable-pprof enable-distributed-tracing distributed-tracing-address distributed-tracing-instance-id
-                distributed-tracing-sampling-rate distributed-tracing-service-name""",
-                "Lockstep offers neither Go's pprof profiles nor distributed tracing");
+                distributed-tracing-sampling-rate distributed-tracing-service-name""", "Lockstep offers neither Go's pprof profiles nor distributed tracing");
         ignore(
                 "v2-deprecation downgrade-check-time next-cluster-version-compatible",
                 "These settings only concern moving from one version of etcd to another");
@@ -150,11 +144,9 @@ public final class EtcdSettings {
                 proxy-refresh-interval proxy-write-timeout""",
                 "These settings have an effect only together with `discovery`, `discovery-endpoints` or `proxy`,"
                         + " which Lockstep does not support");
-        ignore(
-                """
+        ignore("""
                 cluster-active-size cluster-remove-delay cluster-sync-interval force max-result-buffer
-                max-retry-attempts peer-election-timeout peer-heartbeat-interval retry-interval snapshot v vv""",
-                "etcd itself ignores these settings too");
+                max-retry-attempts peer-election-timeout peer-heartbeat-interval retry-interval snapshot v vv""", "etcd itself ignores these settings too");
     }
 
     private final Set<String> own;
