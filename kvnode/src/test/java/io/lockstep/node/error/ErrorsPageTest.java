@@ -39,7 +39,7 @@ final class ErrorsPageTest {
             row(
                     Retry.UNSAFE,
                     "The write was applied, but the node can't return its result. Either the result needs too much"
-                            + " memory or time, or the revision that the write read has been compacted",
+                            + " memory or time, or it includes old values that a compaction has since discarded",
                     KvError.ANSWER_LOST,
                     KvError.PREVIOUS_VALUES_LOST,
                     KvError.ANSWER_GONE),
@@ -124,7 +124,8 @@ final class ErrorsPageTest {
                     KvError.TIME_AMBIGUOUS),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "A single revision contains more changes than the node can send to a watch",
+                    "A single revision contains more changes than the node can send to a watch. Only a read of the"
+                            + " history gets this error. Other watches are told that the revision has been compacted",
                     KvError.REVISION_TOO_LARGE),
             row(
                     Retry.SAFE_AFTER_A_FIX,
@@ -238,7 +239,8 @@ final class ErrorsPageTest {
                     KvError.PEER_URL_FIXED),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "A node's data is corrupt, or its files are damaged. See [recovery](../operate/recovery.md)",
+                    "A node's data is corrupt, or a backup has found damaged files. Take the backup from another node,"
+                            + " and see [recovery](../operate/recovery.md)",
                     KvError.CORRUPT,
                     KvError.DAMAGED),
             row(

@@ -100,7 +100,8 @@ public final class EtcdSettings {
         ignore(
                 "initial-corrupt-check compact-hash-check-enabled compact-hash-check-time",
                 "Lockstep compares the members' data when a member starts, and then at the interval that"
-                        + " `--corrupt-check-time` sets");
+                        + " `--corrupt-check-time` sets. Unlike in etcd, a starting member serves clients"
+                        + " without waiting for that comparison");
         ignore(
                 "enable-lease-checkpoint enable-lease-checkpoint-persist",
                 "Even without these settings, a lease normally keeps its remaining TTL when the leader changes");
