@@ -21,7 +21,8 @@ final class ServerOptions {
     @Option(
             names = "--server-path",
             paramLabel = "FILE",
-            description = "Lockstep's launcher (default: this one), or etcd's binary (default: $ETCD_BIN or PATH).")
+            description = "Lockstep's launcher, or etcd's binary (default: $ETCD_BIN or PATH). By default, Lockstep's"
+                    + " nodes bypass the launcher, and run with a small heap and only Java's quick compiler.")
     @Nullable
     Path serverPath;
 
