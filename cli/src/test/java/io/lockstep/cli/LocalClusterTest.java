@@ -370,6 +370,33 @@ final class LocalClusterTest {
         assertThat(folder.resolve(".lockstep")).doesNotExist();
     }
 
+    @Test
+    @Tag("full")
+    void secondSite_ofASourceWithUsers_saysWhyItWaits_andFollowsWithTheAdvisedVariables() throws IOException {
+        assertDone(kv.run("up", "--client-ports", ports.get(0).toString(), "--wait", "120s"));
+        assertDone(kv.run("up", "--site", "b", "--client-ports", ports.get(1).toString(), "--wait", "120s"));
+        assertDone(kv.run("user", "add", "root:secret"));
+        assertDone(kv.run("auth", "enable"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> kv.run("site", "status", "--site", "b").out().contains("--site-user"));
+        assertDone(kv.run("put", "greeting", "hello", "--user", "root:secret"));
+
+        KvRun.Result waiting = kv.run("up", "--site", "b", "--wait", "8s");
+        assertThat(waiting.exitCode()).isEqualTo(1);
+        assertThat(waiting.err())
+                .containsOnlyOnce("still waiting for site b to catch up")
+                .contains("set LOCKSTEP_SITE_USER and LOCKSTEP_SITE_PASSWORD_FILE");
+
+        Files.writeString(folder.resolve("password"), "secret");
+        KvRun advised =
+                new KvRun(Map.of("LOCKSTEP_SITE_USER", "root", "LOCKSTEP_SITE_PASSWORD_FILE", "password"), folder);
+        assertDone(advised.run("down", "--site", "b"));
+        assertDone(advised.run("up", "--site", "b", "--wait", "120s"));
+        assertThat(kv.run("get", "greeting", "--site", "b", "--consistency", "stale")
+                        .out())
+                .isEqualTo("greeting\nhello\n");
+    }
+
     private void dialIsTurned() {
         KvRun.Result all = kv.run("put", "greeting", "everywhere", "--ack", "all");
         assertDone(all);

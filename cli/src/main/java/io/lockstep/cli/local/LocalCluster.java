@@ -199,7 +199,7 @@ public final class LocalCluster implements AutoCloseable {
                 console.printLine(node.name() + " ended without \"kv down\" or \"kv kill\": starting it again");
             }
             faults().deleteReceipt(node.index());
-            long pid = node.start();
+            long pid = node.start(console);
             console.printLine(node.name() + " starts: pid " + pid + ", client port " + node.clientPort());
         }
         List<LocalNode> started = new ArrayList<>(stopped);

@@ -1,5 +1,6 @@
 package io.lockstep.cli.local;
 
+import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.fault.LinkFaultFiles;
@@ -22,6 +23,9 @@ import java.util.concurrent.TimeoutException;
 public final class LocalNode {
     /** The system property with the path of the launcher, which is used to start nodes. The launcher sets it. */
     static final String PROGRAM = "kv.program";
+
+    static final String SITE_USER = "LOCKSTEP_SITE_USER";
+    static final String SITE_PASSWORD_FILE = "LOCKSTEP_SITE_PASSWORD_FILE";
 
     private static final String JVM_OPTIONS = "LOCKSTEP_JVM_OPTIONS";
 
@@ -137,7 +141,7 @@ public final class LocalNode {
     }
 
     /** Starts the node so that it outlives the terminal, and returns its pid. */
-    long start() throws IOException {
+    long start(Console console) throws IOException {
         PosixFiles.createRestrictedDirectories(log().resolveSibling(""));
         ProcessBuilder builder = new ProcessBuilder(command())
                 .directory(directory.toFile())
@@ -147,6 +151,7 @@ public final class LocalNode {
         Map<String, String> environment = builder.environment();
         String options = environment.getOrDefault(JVM_OPTIONS, "");
         environment.keySet().removeIf(name -> name.matches("(LOCKSTEP_(?!MEMORY_LIMIT$)|ETCD_).*"));
+        environment.putAll(siteLogIn(console));
         String self = "-D" + LinkFaultFiles.NODE_PROPERTY + "=" + index();
         environment.put(JVM_OPTIONS, String.join(" ", compiler(Path.of(program())), FILES, self, options));
         environment.put(
@@ -155,6 +160,19 @@ public final class LocalNode {
         Process process = builder.start();
         PidFile.of(process.pid()).write(pidFile());
         return process.pid();
+    }
+
+    /** Returns the variables with which a node logs in at another site. The node runs in its own folder. */
+    private static Map<String, String> siteLogIn(Console console) {
+        Optional<String> user = console.environment(SITE_USER);
+        Optional<Path> file = console.environment(SITE_PASSWORD_FILE).map(console::resolve);
+        return user.isPresent() && file.isPresent()
+                ? Map.of(
+                        SITE_USER,
+                        user.get(),
+                        SITE_PASSWORD_FILE,
+                        file.get().toAbsolutePath().toString())
+                : Map.of();
     }
 
     private List<String> command() throws IOException {

@@ -128,7 +128,7 @@ public final class ReadinessCheck implements AutoCloseable {
         }
     }
 
-    private static boolean isAboutCaller(String reason) {
+    static boolean isAboutCaller(String reason) {
         return reason.contains(NO_USER) || reason.contains(WRONG_PASSWORD);
     }
 

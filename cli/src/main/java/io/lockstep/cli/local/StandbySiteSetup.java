@@ -25,6 +25,8 @@ import java.util.stream.Collectors;
 /** Makes a new local cluster follow the leading local site, and waits until it has caught up and registered there. */
 final class StandbySiteSetup {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** How long a new link may have a problem before the user is told. */
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final LocalSite site;
     private final Console console;
@@ -89,26 +91,43 @@ final class StandbySiteSetup {
 
     private SiteView awaitCaughtUp(KvClient standby, SiteStatusReader statusReader, Duration timeout)
             throws IOException {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long began = System.nanoTime();
+        String reported = "";
         while (true) {
             SiteView now = statusReader.of(standby);
             boolean hasAll = now.status()
                     .link()
-                    .filter(link -> link.newestRevision() > 0 && link.connected())
+                    .filter(link -> link.newestRevision() > 0
+                            && link.connected()
+                            && link.problem().isEmpty())
                     .filter(link ->
                             now.status().copiedRevision() == 0 && now.status().behind() == 0)
                     .isPresent();
             if (now.status().role() != Role.FOLLOWS || (hasAll && isRegistered(now.status(), statusReader))) {
                 return now;
             }
-            if (System.nanoTime() - deadline > 0) {
+            long waited = System.nanoTime() - began;
+            String problem = withAdvice(now.problem());
+            if (waited > timeout.toNanos()) {
                 throw new CommandFailed("site " + site.name() + " has not caught up within " + timeout.toSeconds()
                         + " s: " + SitePrinter.line(now)
-                        + (now.problem().isEmpty() ? "" : " (" + now.problem() + ")") + "; see "
+                        + (problem.isEmpty() ? "" : " (" + problem + ")") + "; see "
                         + '"' + site.typedCall("site status", console) + '"');
+            }
+            if (waited > QUIET_NANOS && !problem.isEmpty() && !problem.equals(reported)) {
+                console.note("kv: still waiting for site " + site.name() + " to catch up: " + problem);
+                reported = problem;
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
+    }
+
+    /** A node names its own flags, which {@code kv up} does not have. */
+    private String withAdvice(String problem) {
+        return problem.contains("--site-user")
+                ? problem + "; for a local site, set " + LocalNode.SITE_USER + " and " + LocalNode.SITE_PASSWORD_FILE
+                        + ", and run " + site.command("down") + " and " + site.command("up")
+                : problem;
     }
 
     /** The standby registers at its source in the background. A refusal is final, and its status reports it. */
@@ -119,6 +138,12 @@ final class StandbySiteSetup {
         try (KvClient source = client(standby.source().orElseThrow().endpoints(), console)) {
             return statusReader.of(source).status().standbys().stream()
                     .anyMatch(known -> known.clusterId() == standby.clusterId());
+        } catch (ClientException failed) {
+            // The standby has caught up, so don't ask for a log-in only to see its registration.
+            if (ReadinessCheck.isAboutCaller(String.valueOf(failed.getMessage()))) {
+                return true;
+            }
+            throw failed;
         }
     }
 }

@@ -37,6 +37,9 @@ import picocli.CommandLine.Option;
             "With --site, the command starts a second cluster as a standby of the first, on free ports from 12379 up."
                     + " With --share, that cluster accepts writes instead, and shares a prefix with the first site and its peers.",
             "",
+            "If the other site has authentication enabled, set LOCKSTEP_SITE_USER and LOCKSTEP_SITE_PASSWORD_FILE"
+                    + " whenever you start the nodes. They take the place of --site-user and --site-password-file.",
+            "",
             "Examples:",
             "  kv up",
             "  kv up --nodes 5",
