@@ -98,7 +98,10 @@ final class ShareCommand extends MutatingShareCommand {
             description = "Where --copy saves the keys. Default: the current folder.")
     String saveIn = "";
 
-    @Option(names = "--yes", description = "Don't ask for confirmation before --copy replaces keys.")
+    @Option(
+            names = "--yes",
+            description =
+                    "Don't ask for confirmation before --copy replaces keys. Without a terminal, the command never asks.")
     boolean yes;
 
     @Option(

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             "  kv site follow a --site b --force      after the drill: b is a standby again"
         })
 final class SiteDetachCommand extends SiteRoleCommand {
-    @Option(names = "--yes", description = "Don't ask for confirmation.")
+    @Option(names = "--yes", description = "Don't ask for confirmation. Without a terminal, the command never asks.")
     boolean yes;
 
     SiteDetachCommand(Console console) {

@@ -63,7 +63,10 @@ final class SiteFollowCommand extends SiteRoleCommand {
     @Option(names = "--discard", description = "With --force, delete this site's own changes without saving them.")
     boolean discard;
 
-    @Option(names = "--yes", description = "Don't ask for confirmation before changes are deleted.")
+    @Option(
+            names = "--yes",
+            description =
+                    "Don't ask for confirmation before changes are deleted. Without a terminal, the command never asks.")
     boolean yes;
 
     @Option(

@@ -36,7 +36,7 @@ final class SitePromoteCommand extends SiteRoleCommand {
                     + " progress. An unfinished copy is undone.")
     boolean force;
 
-    @Option(names = "--yes", description = "Don't ask for confirmation.")
+    @Option(names = "--yes", description = "Don't ask for confirmation. Without a terminal, the command never asks.")
     boolean yes;
 
     SitePromoteCommand(Console console) {
