@@ -66,8 +66,13 @@ final class FinalMemberStateReader {
         return cluster.status(node).map(NodeStatus::revision).orElse(NO_ANSWER);
     }
 
-    /** Reads all members. Reads them again if a write that had timed out takes effect in between. */
-    void read() {
+    /**
+     * Reads all members. Reads them again if a write that had timed out takes effect in between.
+     *
+     * @param hasRecovered whether the cluster works. If it does not, the run is already invalid, and each further
+     *     attempt would only wait for minutes for a member that is stuck
+     */
+    void read(boolean hasRecovered) {
         if (cluster.hasStandby()) {
             compactAlike();
         }
@@ -75,7 +80,7 @@ final class FinalMemberStateReader {
         do {
             states.clear();
             Parallel.each(cluster.nodesOfAllSites(), this::read);
-        } while (++attempts < READ_ATTEMPTS && !endAtOneRevision());
+        } while (hasRecovered && problems.isEmpty() && ++attempts < READ_ATTEMPTS && !endAtOneRevision());
     }
 
     /** Waits until both sites have the same compact revision, because only then can their hashes be compared. */

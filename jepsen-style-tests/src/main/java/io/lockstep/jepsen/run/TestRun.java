@@ -370,7 +370,7 @@ public final class TestRun {
 
     /** Reads and compares the members' final states. Returns the log of all changes, if it could be read. */
     private Optional<EventLog> read(FinalMemberStateReader states) {
-        states.read();
+        states.read(livenessProblems.isEmpty());
         livenessProblems.addAll(states.problems());
         results.add(ConvergenceChecker.check(states.byNode()));
         return states.byNode().values().stream()
