@@ -165,6 +165,7 @@ class UnaryFastPathTest {
         await().untilAsserted(() -> {
             try (RawHttp2 client = connect()) {
                 long endNanos = System.nanoTime() + 300_000_000; // several timers of earlier calls expire meanwhile
+                client.allow(0, 1 << 30); // On a fast machine, the responses exceed the connection's initial window.
                 client.headers(1, RawHttp2.headersOf(PUT)).ping().await(Http2FrameTypes.PING);
                 for (int stream = 1; stream == 1 || System.nanoTime() < endNanos; stream += 2) {
                     client.headers(stream + 2, RawHttp2.headersOf(PUT)); // so that some call is always held
