@@ -110,8 +110,9 @@ class StreamsOverHttpTest {
     @Test
     void metadataInHeaders_isLookedAt() throws Exception {
         port.node.leader = 0;
+        // These requests have no body, because the server closes the connection if it refuses one before it arrives.
         Awaitility.await()
-                .until(() -> port.send("POST", "/v3/lease/keepalive", "{}", "Grpc-Metadata-hasleader", "true")
+                .until(() -> port.send("POST", "/v3/lease/keepalive", "", "Grpc-Metadata-hasleader", "true")
                                 .statusCode()
                         == 503);
 
