@@ -110,7 +110,7 @@ class StreamsOverHttpTest {
     @Test
     void metadataInHeaders_isLookedAt() throws Exception {
         port.node.leader = 0;
-        // These requests have no body, because the server closes the connection if it refuses one before it arrives.
+        // These requests have no body. If a body arrived after the refusal, the server would close the connection.
         Awaitility.await()
                 .until(() -> port.send("POST", "/v3/lease/keepalive", "", "Grpc-Metadata-hasleader", "true")
                                 .statusCode()
