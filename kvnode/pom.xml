@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.lockstep</groupId>
     <artifactId>lockstep</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0-SNAPSHOT</version>
   </parent>
   <!-- Not lockstep-kvnode, as the folder suggests: the first release gave that name to the server together with its JUnit extension.
        Projects depend on it for both, so it belongs to kvnode/testing. This is the server alone. -->
