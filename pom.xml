@@ -84,14 +84,8 @@
     <!-- They also set this, to the name that Java derives from the jar's file name: programs may already require that. -->
     <module.name>lockstep.internal</module.name>
 
-    <!-- What "mvn test" leaves out, by JUnit tags. The profiles "clusters", "full" and "soak" add it again. -->
-    <tags.left.out>cluster,core,timing,slow,tools,full,soak,${without.checks},${without.histories}</tags.left.out>
-    <!-- What the user leaves out as well. -->
-    <excludedGroups>nothing</excludedGroups>
-    <without.checks>checks</without.checks>
-    <without.histories>published</without.histories>
-    <!-- "mvn verify" adds the tests with the tag "core" in this phase. Those profiles run them with all others instead. -->
-    <core.tests.phase>integration-test</core.tests.phase>
+    <!-- Tests have three levels. The default level leaves out these JUnit tags, and the profiles "full" and "soak" add them. -->
+    <higher.levels>full|soak</higher.levels>
     <!-- The share of their seeds that the simulations run. -->
     <seeds.percent>10</seeds.percent>
     <!-- Soak tests also need this system property, because an IDE may ignore excludedGroups. -->
@@ -333,7 +327,7 @@
                  side, each in one of so many JVMs. -->
             <forkCount>${tests.at.once}</forkCount>
             <reuseForks>true</reuseForks>
-            <excludedGroups>${tags.left.out},${excludedGroups}</excludedGroups>
+            <excludedGroups>${higher.levels}</excludedGroups>
             <!-- Test JVMs live too short for the second compiler or a concurrent collector to pay, or for collections that only
                  make space for classes. Huge pages save page faults; only Linux knows the option. Netty puts each TLS key into a
                  key store in memory, where 10,000 rounds of PBKDF2 protect nothing. YearTest measures the live heap, and needs fewer
@@ -358,19 +352,6 @@
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
-          <executions>
-            <execution>
-              <id>core</id>
-              <phase>${core.tests.phase}</phase>
-              <goals>
-                <goal>test</goal>
-              </goals>
-              <configuration>
-                <groups>core</groups>
-                <excludedGroups>full,soak,${excludedGroups}</excludedGroups>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -600,65 +581,27 @@
   </build>
 
   <profiles>
-    <!-- Adds all tests that need only a JDK and Maven: those that start servers or need real timing, and those of the benchmarks and
-         of the fault tests' checkers. -Dgroups activates it, so that it chooses among all of these. -->
-    <profile>
-      <id>clusters</id>
-      <activation>
-        <property>
-          <name>groups</name>
-        </property>
-      </activation>
-      <properties>
-        <tags.left.out>full,soak,${without.histories}</tags.left.out>
-        <core.tests.phase>none</core.tests.phase>
-        <seeds.percent>100</seeds.percent>
-      </properties>
-    </profile>
-    <!-- All of those, and the tests that need root, other programs or the git history, run several sites, or take long.
-         -Dtest activates it, so that a test which is asked for by name runs, unless it is a soak test. -->
+    <!-- Adds the tests that are slow, need root or other programs, or run several sites. It also adds one application as a user's
+         project, with Spring Boot 4 and with 3.5. -->
     <profile>
       <id>full</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
       <properties>
-        <tags.left.out>soak,${without.histories}</tags.left.out>
-        <core.tests.phase>none</core.tests.phase>
+        <higher.levels>soak</higher.levels>
         <seeds.percent>100</seeds.percent>
       </properties>
-    </profile>
-    <!-- All of those, and every workload under every group of faults: some hours. It comes after "full", so it wins. -->
-    <profile>
-      <id>soak</id>
-      <properties>
-        <lockstep.soak>true</lockstep.soak>
-        <tags.left.out>${without.histories}</tags.left.out>
-        <core.tests.phase>none</core.tests.phase>
-        <seeds.percent>100</seeds.percent>
-      </properties>
-    </profile>
-    <!-- Adds the tests that compare the checkers with the histories that other projects publish. -->
-    <profile>
-      <id>histories</id>
-      <activation>
-        <property>
-          <name>env.LOCKSTEP_VECTORS</name>
-        </property>
-      </activation>
-      <properties>
-        <without.histories>nothing</without.histories>
-      </properties>
-    </profile>
-    <!-- One application as a user's project, with Spring Boot 4 and with 3.5. -->
-    <profile>
-      <id>samples</id>
       <modules>
         <module>kvclient/spring-boot-starter/sample</module>
         <module>kvclient/spring-boot-starter/sample/boot-3.xml</module>
       </modules>
+    </profile>
+    <!-- Adds the full tests and the long runs, which take hours. It comes after "full", so its properties win. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <higher.levels>nothing</higher.levels>
+        <seeds.percent>100</seeds.percent>
+        <lockstep.soak>true</lockstep.soak>
+      </properties>
     </profile>
     <!-- For modules that .ci/build has compiled. Nothing is compiled again, because other runs of Maven use the same classes. -->
     <profile>
@@ -682,14 +625,13 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- The formatter, the linter, the null check, and the rules for dependencies, packages, the API and the manual. With the linter,
-         a compilation takes several times as long. -->
+    <!-- The formatter, the linter, the null check, and the rules for dependencies. With the linter, a compilation takes several times
+         as long. -->
     <profile>
       <id>checks</id>
       <properties>
         <spotless.check.skip>false</spotless.check.skip>
         <enforcer.skip>false</enforcer.skip>
-        <without.checks>nothing</without.checks>
       </properties>
       <build>
         <pluginManagement>

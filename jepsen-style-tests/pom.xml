@@ -132,10 +132,6 @@
          a change of a checker? Without the published histories, which take seconds each and may not be there. -->
     <profile>
       <id>pit</id>
-      <properties>
-        <!-- PIT reads this property too, and the checkers' tests have the tag "tools". -->
-        <excludedGroups>cluster,timing,full,soak,published</excludedGroups>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -169,6 +165,11 @@
               <excludedTestClasses>
                 <param>*HistoriesTest</param>
               </excludedTestClasses>
+              <!-- PIT would otherwise take Surefire's exclusions, and the checkers' tests have the tag "full". -->
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <excludedGroups>
+                <param>soak</param>
+              </excludedGroups>
               <threads>2</threads>
               <timestampedReports>false</timestampedReports>
               <outputFormats>

@@ -168,10 +168,6 @@
             <id>default-test</id>
             <phase>integration-test</phase>
           </execution>
-          <execution>
-            <id>core</id>
-            <phase>none</phase>
-          </execution>
         </executions>
       </plugin>
       <plugin>

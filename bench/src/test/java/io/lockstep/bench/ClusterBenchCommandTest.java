@@ -17,10 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Runs the commands that start a cluster with small sizes, on the null server where it suffices. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(180)
-@Tag("tools")
 class ClusterBenchCommandTest {
     @TempDir
     Path folder;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-@Tag("tools")
+@Tag("full")
 class CompareCommandTest {
     @TempDir
     Path folder;
@@ -34,7 +34,6 @@ class CompareCommandTest {
     }
 
     @Test
-    @Tag("full")
     void compare_withAPage_drawsBothSystemsAndTheCeiling() throws Exception {
         Path page = folder.resolve("page.html");
         compareTwoNullServers(page, "--clients=1,4");
@@ -48,7 +47,6 @@ class CompareCommandTest {
     }
 
     @Test
-    @Tag("full")
     void compare_atARate_hasBothServeAsManyCalls() throws Exception {
         Path page = folder.resolve("page.html");
         compareTwoNullServers(page, "--rate=200", "--no-ceiling");
@@ -59,7 +57,6 @@ class CompareCommandTest {
     }
 
     @Test
-    @Tag("full")
     void compare_light_tellsTheRolesApartAndGivesIntervals() {
         String[] args = {"compare", "--light", "--subject=etcd", "--pairs=3", "--first-warmup=1", "--dir=" + folder};
 
@@ -73,7 +70,6 @@ class CompareCommandTest {
     }
 
     @Test
-    @Tag("full")
     void compare_withTlsAndACpuLimit_loadsTheFollowers_andLeavesNoFile() {
         String command =
                 "compare --tls --millicores=500 --subject=etcd --followers --mix=put,connect --clients=2 --keys=100"
@@ -108,7 +104,6 @@ class CompareCommandTest {
     }
 
     @Test
-    @Tag("full")
     void compare_ofACrowdOnAServerThatDoesNotStart_fails() {
         assertThat(execute(
                         "compare",
@@ -147,7 +142,6 @@ class CompareCommandTest {
     }
 
     @Test
-    @Tag("full")
     void micro_ofOnePiece_tellsItsTimeAndMemory() {
         assertThat(execute("micro", "CommandCodecBenchmark.encode", "--seconds", "1"))
                 .as(err.toString())

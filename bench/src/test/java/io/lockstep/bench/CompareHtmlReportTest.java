@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("tools")
+@Tag("full")
 final class CompareHtmlReportTest {
     private static final LoadResult ANSWERED = new LoadResult(
             "put",
@@ -50,7 +50,6 @@ final class CompareHtmlReportTest {
     }
 
     @Test
-    @Tag("full")
     void page_inABrowser_drawsItsCharts(@TempDir Path folder) throws Exception {
         HeadlessBrowser browser = HeadlessBrowser.find().orElseGet(() -> abort("no chromium on the PATH"));
         assertThat(browser.drawnCharts(Files.writeString(folder.resolve("page.html"), page(FAILED))))

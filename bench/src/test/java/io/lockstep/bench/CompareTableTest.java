@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 class CompareTableTest {
     private static List<Comparison.Pair> pairs(double generatorCores, int... rates) {
         return IntStream.of(rates)

@@ -19,9 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-@Tag("cluster")
 @Tag("full")
-@Tag("tools")
 class FailoverSituationsTest {
     @TempDir
     Path folder;

@@ -13,9 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-@Tag("cluster")
 @Tag("full")
-@Tag("tools")
 class HungDiskCommandTest {
     @Test
     void hungDisk_ofOneRound_servesAgainAndLosesNothing(@TempDir Path folder) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-@Tag("tools")
+@Tag("full")
 class LoadCommandTest {
     @TempDir
     Path folder;
@@ -53,7 +53,6 @@ class LoadCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void load_withTls_needsTheClientsCertificate_alsoOnNewConnections() throws Exception {
         TestCa ca = new TestCa("ca");
         TlsFiles files = new TlsFiles(

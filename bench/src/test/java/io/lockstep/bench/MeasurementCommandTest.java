@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-@Tag("tools")
+@Tag("full")
 class MeasurementCommandTest {
     @Test
     void call_thatFails_closesAllNewestFirstAndPrintsOneLine() {

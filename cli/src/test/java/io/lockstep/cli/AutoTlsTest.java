@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Members that generate their certificates, and clients that reach them through unix sockets. */
-@Tag("cluster")
+@Tag("full")
 class AutoTlsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code kv check perf} against one real node, without judging the node's speed. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(120)
 final class CheckPerfTest {
     private static final String PREFIX = "/etcdctl-check-perf/";

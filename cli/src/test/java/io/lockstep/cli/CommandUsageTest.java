@@ -257,7 +257,7 @@ final class CommandUsageTest {
                 "version",
                 "completion"
             })
-    @Tag("slow")
+    @Tag("full")
     void help_ofEveryCommand_hasExamples(String command) {
         KvRun.Result result = run(("help " + command).split(" "));
 
@@ -276,7 +276,7 @@ final class CommandUsageTest {
     }
 
     @Test
-    @Tag("cluster")
+    @Tag("full")
     void completion_ofBash_isAScriptThatBashCanRead() throws Exception {
         Path script = directory.resolve("completion.bash");
         java.nio.file.Files.writeString(script, run("completion", "bash").out());

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the advice that {@code kv} adds to a server's answer. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 final class ErrorAdviceTest {
     @TempDir

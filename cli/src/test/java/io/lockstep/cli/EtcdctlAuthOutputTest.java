@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv user}, {@code role} and {@code auth} must print the same bytes as etcdctl. Each has its own etcd. */
-@Tag("cluster")
 @Tag("full")
 final class EtcdctlAuthOutputTest {
     private static final List<String> SCRIPT = List.of(

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The options of {@code get} that etcdctl has gained since 3.5 select the same keys in {@code kv}. */
-@Tag("cluster")
 @Tag("full")
 class EtcdctlFiltersTest {
     @Test

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kv lease} must print the same bytes as etcdctl on the same etcd, except for ids and remaining times. */
-@Tag("cluster")
 @Tag("full")
 final class EtcdctlLeaseOutputTest {
     private static final Pattern GRANTED = Pattern.compile("lease ([0-9a-f]{16}) granted with TTL\\(600s\\)\n");

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The lock of a real etcdctl, and each recipe of the Java client, on one name. */
-@Tag("cluster")
 @Tag("full")
 final class EtcdctlLockTest {
     private static final Duration LONG = Duration.ofSeconds(60);

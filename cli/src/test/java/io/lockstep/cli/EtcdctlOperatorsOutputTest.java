@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code kv alarm}, {@code move-leader}, {@code defrag}, {@code snapshot}, {@code watch}, {@code lock} and {@code
  * elect} must print the same bytes as etcdctl on the same etcd.
  */
-@Tag("cluster")
 @Tag("full")
 @Timeout(180)
 final class EtcdctlOperatorsOutputTest {

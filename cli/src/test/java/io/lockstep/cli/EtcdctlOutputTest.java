@@ -18,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kv} must print the same bytes as etcdctl for the same commands on the same etcd. */
-@Tag("cluster")
 @Tag("full")
 final class EtcdctlOutputTest {
     @TempDir

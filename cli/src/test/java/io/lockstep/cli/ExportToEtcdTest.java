@@ -35,7 +35,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code kv snapshot save --format etcd} writes is restored by the real etcdutl, and the real etcd is compared with Lockstep. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(300)
 final class ExportToEtcdTest {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All folders exist already and are open to everybody. They are sticky, so a node does not close them as a whole. */
-@Tag("cluster")
+@Tag("full")
 final class FileAccessTest {
     private static final String SECRET = "q7Zk1xW9";
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Runs the commands of docs/operate/security.md, "From http to https". Only ports, names and the ID are replaced. */
-@Tag("cluster")
+@Tag("full")
 final class HttpToHttpsTest {
     private static final List<Integer> MEMBERS = List.of(1, 2, 3);
     private static final int HTTP2_SETTINGS = 4;

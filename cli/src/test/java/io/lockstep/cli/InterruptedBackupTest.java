@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member dies during a backup (vault #12168). */
-@Tag("cluster")
+@Tag("full")
 @Timeout(180)
 class InterruptedBackupTest {
     @TempDir

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The keys that kubeadm, cfssl and OpenSSL write work at both ends of a connection. */
-@Tag("cluster")
+@Tag("full")
 class KeyFormsTest {
     @TempDir
     Path directory;

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code kv export}, {@code import}, {@code ls} and {@code history}. Each test has its own prefix. */
-@Tag("cluster")
+@Tag("full")
 final class KeyToolsTest {
     private static final int MAX_REQUEST_BYTES = 100_000;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the launcher with a fake /proc and fake cgroups, and asks a real Java which sizes it has got. */
-@Tag("cluster")
+@Tag("full")
 final class LauncherMemoryTest {
     private static final Pattern SETTING = Pattern.compile("(\\w+) += (\\S+)");
     private static final String OPTIONS = "LOCKSTEP_JVM_OPTIONS";

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the arguments that the launcher passes to java, with a fake java that prints them. */
-@Tag("cluster")
+@Tag("full")
 final class LauncherTest {
     private static final Path LAUNCHER = Path.of("../dist/src/main/bin/kv");
 

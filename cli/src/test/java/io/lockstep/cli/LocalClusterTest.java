@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life of a local cluster of real processes, on ports of its own. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(240)
 final class LocalClusterTest {
     /** These nodes live for seconds, and their start is most of their work. */
@@ -307,7 +307,6 @@ final class LocalClusterTest {
 
     /** Each site has one node, which is enough to test sites. */
     @Test
-    @Tag("full")
     void secondSite_followsTheFirst_switchesIsPromotedAndListsWhatWasLost() {
         assertDone(kv.run("up", "--client-ports", ports.get(0).toString(), "--wait", "120s"));
         assertDone(kv.run("put", "greeting", "hello"));
@@ -371,7 +370,6 @@ final class LocalClusterTest {
     }
 
     @Test
-    @Tag("full")
     void secondSite_ofASourceWithUsers_saysWhyItWaits_andFollowsWithTheAdvisedVariables() throws IOException {
         assertDone(kv.run("up", "--client-ports", ports.get(0).toString(), "--wait", "120s"));
         assertDone(kv.run("up", "--site", "b", "--client-ports", ports.get(1).toString(), "--wait", "120s"));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv get} of more keys than one chunk has. */
-@Tag("cluster")
+@Tag("full")
 class LongListTest {
     private static final String VALUE = "v".repeat(10_000);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kv lock}, {@code kv elect} and {@code kv lease keep-alive} do not claim to hold what they have lost. */
-@Tag("cluster")
+@Tag("full")
 final class LostLockAndLeaseTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

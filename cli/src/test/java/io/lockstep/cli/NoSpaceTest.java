@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
+@Tag("full")
 final class NoSpaceTest {
     @Test
     void put_underNoSpace_namesTheAlarmAndTheWayOut(@TempDir Path folder) {

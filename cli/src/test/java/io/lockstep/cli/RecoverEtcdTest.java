@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv recover} on the directories of a real etcd. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(600)
 final class RecoverEtcdTest {

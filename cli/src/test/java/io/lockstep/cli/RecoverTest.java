@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv recover} on the data of real members. {@code ReplicaSelectorTest} has its rules, and the page's test its steps. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(600)
 final class RecoverTest {
     @TempDir
@@ -383,7 +383,6 @@ final class RecoverTest {
     }
 
     @Test
-    @Tag("full")
     void earlierState_ofAStandby_warnsThatItsSourceBringsTheRestBack() throws Exception {
         Path archive = temp.resolve("archive");
         Path key = Files.writeString(temp.resolve("key"), "ab".repeat(32));
@@ -558,7 +557,6 @@ final class RecoverTest {
     }
 
     @Test
-    @Tag("full")
     void sites_standbyAndThenItsSourceAreRecovered_keepTheirRoles() throws Exception {
         Machine a = machines.cluster("10.0.0", 1).get(0);
         Machine b = machines.cluster("10.1.0", 1).get(0);

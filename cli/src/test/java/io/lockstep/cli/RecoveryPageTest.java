@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Causes the troubles of docs/operate/recovery.md, and follows the page out of them. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(600)
 final class RecoveryPageTest {
     @TempDir
@@ -270,7 +270,6 @@ final class RecoveryPageTest {
     }
 
     @Test
-    @Tag("full")
     void site_lostAndBack_losesNoWriteAndLeadsAgain() throws Exception {
         Machine a = machines.cluster("10.0.0", 1).get(0);
         Machine b = machines.cluster("10.1.0", 1).get(0);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a site that comes from a backup does to the sites that its original knew, and what it says about them. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(600)
 final class RestoredSiteTest {
     private static final String SETTINGS = "/etc/lockstep/lockstep.yaml";

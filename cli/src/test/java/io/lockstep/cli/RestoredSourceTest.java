@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A promoted site goes back to a backup, while its standby has a later write. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(300)
 final class RestoredSourceTest {

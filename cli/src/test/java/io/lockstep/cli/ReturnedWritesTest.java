@@ -21,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A site or a member returns with writes that the others lack, and the advice brings them over. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(300)
 final class ReturnedWritesTest {

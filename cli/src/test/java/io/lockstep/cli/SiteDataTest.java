@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how {@code kv site} compares the keys of two sites, using two clusters that got the same writes. */
-@Tag("cluster")
 @Tag("full")
 final class SiteDataTest {
     /** Enough keys to need more than two pages. */

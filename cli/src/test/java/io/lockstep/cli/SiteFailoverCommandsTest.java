@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators do to sites, by the command line. Where a message advises a command, the test runs it as printed. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(300)
 final class SiteFailoverCommandsTest {

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv site lost} at a site that returns late: it must never say that nothing was lost. */
-@Tag("cluster")
 @Tag("full")
 final class SiteLostTest {
     @TempDir

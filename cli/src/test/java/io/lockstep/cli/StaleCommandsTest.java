@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code --consistency} reaches every call of a command. */
-@Tag("cluster")
+@Tag("full")
 final class StaleCommandsTest {
     @TempDir
     Path directory;

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A source with users, and its standby. The user "site" may read all keys, but is not root at first. */
-@Tag("cluster")
 @Tag("full")
 final class StandbyAuthTest {
     private static final String AS_ROOT = " --user root:pw";

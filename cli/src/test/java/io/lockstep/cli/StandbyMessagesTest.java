@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command at a standby reports as a fact only what it knows at that moment. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(600)
 final class StandbyMessagesTest {
     @TempDir

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcd's grpc-proxy drops Lockstep's options, and answers stale reads from a cache that only its own writes update. */
-@Tag("cluster")
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ThroughEtcdsProxyTest {

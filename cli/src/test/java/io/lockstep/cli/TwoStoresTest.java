@@ -27,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A real etcd is started on a data directory of Lockstep. */
-@Tag("cluster")
 @Tag("full")
 final class TwoStoresTest {
     @TempDir

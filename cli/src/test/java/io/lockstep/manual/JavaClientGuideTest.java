@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The manual's examples of the Java client compile, use nothing that is deprecated, and run. The pages on Spring and on
  * embedding have their own tests.
  */
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 final class JavaClientGuideTest {
     private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);

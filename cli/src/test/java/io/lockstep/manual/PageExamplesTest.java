@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the examples of some pages. Each page needs a new cluster. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 final class PageExamplesTest {
     private final HttpClient http =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the tutorials of docs/use with real processes. Only ports, timeouts and the size of sites differ. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(540)
 final class TutorialTest {
     @Test
@@ -28,7 +28,6 @@ final class TutorialTest {
     }
 
     @Test
-    @Tag("full")
     void sharedPrefixes_typedInOrder_printsWhatThePageShows(@TempDir Path folder) throws Exception {
         List<Step> steps = Step.of("shared-prefixes.md");
         assertThat(steps).hasSizeGreaterThan(10);

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("checks")
+@Tag("full")
 final class HarnessImportsTest {
     @Test
     void harness_usesNeitherTheFaultTestsNorTheLab() throws IOException {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-@Tag("tools")
+@Tag("full")
 final class JepsenCommandTest {
     @TempDir
     Path folder;

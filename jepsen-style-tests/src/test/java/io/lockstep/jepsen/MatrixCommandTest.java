@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-@Tag("tools")
+@Tag("full")
 final class MatrixCommandTest {
     @Test
     void groups_named_areChosen() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-@Tag("tools")
+@Tag("full")
 final class RunCommandTest {
     @Test
     void again_readByAShell_givesTheSameTestWithTheProgramsWordsUnchanged() {

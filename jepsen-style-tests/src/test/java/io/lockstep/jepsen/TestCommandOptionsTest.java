@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
-@Tag("tools")
+@Tag("full")
 final class TestCommandOptionsTest {
     @Test
     void help_explainsEveryWorkload() {

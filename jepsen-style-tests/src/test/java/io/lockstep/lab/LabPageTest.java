@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the lab briefly, and checks how a real browser renders the page. Takes about 40 s. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(300)
 final class LabPageTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the lab says about made-up runs that went wrong, as they do on an overloaded machine. */
-@Tag("tools")
+@Tag("full")
 final class RunVerdictTest {
     private static final long SECOND = 1_000_000_000L;
 
@@ -90,7 +90,6 @@ final class RunVerdictTest {
     }
 
     @Test
-    @Tag("full")
     void page_withoutAnyCall_opensAndDrawsNoData(@TempDir Path folder) throws Exception {
         HeadlessBrowser browser = HeadlessBrowser.find().orElseGet(() -> abort("no chromium on the PATH"));
         samples.clear();

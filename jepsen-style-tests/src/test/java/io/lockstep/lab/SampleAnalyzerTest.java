@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the analysis of made-up histories. Times are in milliseconds since the start of the time line. */
-@Tag("tools")
+@Tag("full")
 final class SampleAnalyzerTest {
     private static final long ORIGIN_NANOS = 5_000_000_000L;
     private static final InjectedFault PARTITION =

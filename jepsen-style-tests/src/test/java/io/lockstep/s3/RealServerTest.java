@@ -41,7 +41,6 @@ import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
 
 /** The store against MinIO over TLS. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class RealServerTest {

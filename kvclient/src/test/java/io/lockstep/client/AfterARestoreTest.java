@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client keeps running while its cluster goes back to a backup, at the same address. */
-@Tag("cluster")
+@Tag("full")
 final class AfterARestoreTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

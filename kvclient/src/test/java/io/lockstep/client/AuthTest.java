@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Users of real nodes: who logs in by itself, and again when its token is no longer valid. */
-@Tag("cluster")
+@Tag("full")
 @Lockstep(nodes = 3, perMethod = true)
 @Timeout(120)
 class AuthTest {

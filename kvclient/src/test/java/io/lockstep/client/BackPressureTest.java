@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What happens when a caller is faster than the cluster. */
 @Timeout(60)
-@Tag("timing")
+@Tag("full")
 final class BackPressureTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final Status TOO_MANY = Status.UNKNOWN.withDescription("etcdserver: too many requests");

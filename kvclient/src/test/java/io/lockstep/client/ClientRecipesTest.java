@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Read-write locks, semaphores and barriers on three real nodes. */
-@Tag("cluster")
+@Tag("full")
 class ClientRecipesTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration SHORT = Duration.ofMillis(300);

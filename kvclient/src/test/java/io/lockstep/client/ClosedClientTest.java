@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Calls that come too late or with wrong arguments fail at once, and say truly that nothing has happened. */
 @Lockstep(nodes = 1)
-@Tag("cluster")
+@Tag("full")
 final class ClosedClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

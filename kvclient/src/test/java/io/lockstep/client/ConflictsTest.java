@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Conflicts at three real sites. Site a has three members. Each test has its own keys below the shared prefix. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(180)
 final class ConflictsTest {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The usual mistakes of a new client, at a node with TLS and authentication. */
-@Tag("cluster")
+@Tag("full")
 final class ConnectionAdviceTest {
     @TempDir
     static Path folder;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Where a client connects, how often, and what it reports of that. */
 @Timeout(180)
-@Tag("timing")
+@Tag("full")
 final class ConnectionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counters on three real nodes. */
-@Tag("cluster")
+@Tag("full")
 class CounterTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

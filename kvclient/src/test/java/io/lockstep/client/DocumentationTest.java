@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The published documentation is whole: the build checks that what is written is sound, this that something is written. */
-@Tag("checks")
+@Tag("full")
 final class DocumentationTest {
     private static final Path SOURCES = Path.of("src/main/java");
     private static final Path INTERNAL = SOURCES.resolve("io/lockstep/client/internal");

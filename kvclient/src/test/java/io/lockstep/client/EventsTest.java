@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A watch as a stream keeps the rules of reactive streams, on three real nodes. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(60)
 class EventsTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -176,7 +176,6 @@ class EventsTest extends OnThreeNodes {
     }
 
     @Test
-    @Tag("timing")
     void client_closedWhileSubscribersWait_completesTheirStreams() {
         Heard stalled = subscribe(WatchOptions.key("closed").from(put("closed", 3)));
         stalled.request(1);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counters and queues over a connection that loses answers, and delivers requests again later. */
-@Tag("cluster")
+@Tag("full")
 class ExactlyOnceTxnTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A member that keeps its connections open, and answers nothing. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(180)
 class FrozenMemberTest extends OnThreeNodes {
     private static final Duration WAIT = Duration.ofSeconds(30);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Where the marks of {@code update} and {@code commitOnce} are stored, and who sees them. */
-@Tag("cluster")
+@Tag("full")
 @Lockstep(nodes = 1, perMethod = true)
 @Timeout(180)
 final class IdempotencyKeysTest {

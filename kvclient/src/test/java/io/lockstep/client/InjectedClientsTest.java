@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
 
 /** The clients that {@code @Lockstep} passes to a test. The extension's own module can't see the client. */
-@Tag("cluster")
+@Tag("full")
 @Lockstep
 class InjectedClientsTest {
     private static final List<KvClient> OF_METHODS = new ArrayList<>();

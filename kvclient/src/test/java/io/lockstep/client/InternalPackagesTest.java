@@ -7,7 +7,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("checks")
+@Tag("full")
 final class InternalPackagesTest {
     private static final String INTERNAL = "io.lockstep.client.internal";
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Calls with text and the client's own types on three real nodes, with and without a prefix. */
-@Tag("cluster")
+@Tag("full")
 class KeyspaceTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

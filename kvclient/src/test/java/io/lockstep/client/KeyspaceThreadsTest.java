@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** On which threads a keyspace runs the user's code, and that its views agree. */
 @Lockstep(nodes = 1)
-@Tag("cluster")
+@Tag("full")
 final class KeyspaceThreadsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

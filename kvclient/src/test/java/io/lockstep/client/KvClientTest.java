@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
-@Tag("timing")
+@Tag("full")
 final class KvClientTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final Status NO_LEADER = Status.UNAVAILABLE.withDescription("etcdserver: no leader");

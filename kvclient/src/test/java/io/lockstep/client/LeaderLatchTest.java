@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
+@Tag("full")
 final class LeaderLatchTest extends WithCompetingClients {
     LeaderLatchTest(EmbeddedCluster cluster) {
         super(cluster);

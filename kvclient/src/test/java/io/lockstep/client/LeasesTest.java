@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leases that the client keeps alive, on three real nodes. */
-@Tag("cluster")
+@Tag("full")
 class LeasesTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration TTL = Duration.ofSeconds(2);
@@ -38,7 +38,6 @@ class LeasesTest extends OnThreeNodes {
     }
 
     @Test
-    @Tag("timing")
     void openLease_outlivesItsTtlUntilItIsClosed() {
         Lease lease = client.sync().openLease(TTL);
         attach("open", lease);
@@ -53,7 +52,6 @@ class LeasesTest extends OnThreeNodes {
     }
 
     @Test
-    @Tag("timing")
     void openLease_survivesTheLossOfTheNodeThatItIsKeptAliveAt() {
         try (Lease lease = client.sync().openLease(Duration.ofSeconds(6))) {
             attach("survives", lease);
@@ -97,7 +95,6 @@ class LeasesTest extends OnThreeNodes {
     }
 
     @Test
-    @Tag("timing")
     void manyLeases_shareOneStream() {
         List<Lease> leases = new ArrayList<>();
         Duration ttl = TTL.multipliedBy(3); // so many renewals take a while on a busy machine

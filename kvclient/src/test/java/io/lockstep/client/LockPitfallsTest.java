@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks, elections and barriers under a lease of the caller's own, where users have been surprised. */
-@Tag("cluster")
+@Tag("full")
 final class LockPitfallsTest extends WithCompetingClients {
     private static final Duration HUGE = Duration.ofSeconds(Long.MAX_VALUE);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks and elections on three real nodes. */
-@Tag("cluster")
+@Tag("full")
 class LocksTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration TTL = Duration.ofSeconds(60);
@@ -50,7 +50,6 @@ class LocksTest extends OnThreeNodes {
     }
 
     @Test
-    @Tag("timing")
     void lockOfAHolderThatIsGone_isFreeAfterItsLease() {
         Lease gone = client.sync().openLease(Duration.ofSeconds(5));
         client.sync().lock("gone", gone, TIMEOUT);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that look like a success, but are probably a mistake. */
-@Tag("cluster")
+@Tag("full")
 final class MisuseTest extends WithCompetingClients {
     private static final ByteString NOT_TEXT = ByteString.copyFrom(new byte[] {'a', (byte) 0xff});
 

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
+@Tag("full")
 final class MutexTest extends WithCompetingClients {
     MutexTest(EmbeddedCluster cluster) {
         super(cluster);

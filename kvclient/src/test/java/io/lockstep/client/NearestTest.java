@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which endpoint a read goes to. */
-@Tag("timing")
+@Tag("full")
 @Timeout(60)
 final class NearestTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("cluster")
+@Tag("full")
 @Timeout(120)
 class NumberedWritesTest extends OnThreeNodes {
     private final AtomicInteger batches = new AtomicInteger();

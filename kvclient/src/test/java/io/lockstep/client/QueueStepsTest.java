@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Adding in a transaction, delays and timeouts of a queue, on a real node. */
-@Tag("cluster")
+@Tag("full")
 @Lockstep(nodes = 1)
 @Timeout(180)
 final class QueueStepsTest {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Workers on a real node. Closing a client stops its workers. */
-@Tag("cluster")
+@Tag("full")
 @Lockstep(nodes = 1)
 @Timeout(180)
 final class QueueWorkerTest {

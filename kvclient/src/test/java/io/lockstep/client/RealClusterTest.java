@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The client on three real nodes in this JVM, under faults. */
-@Tag("cluster")
 @Lockstep(nodes = 3)
 @Timeout(300)
 class RealClusterTest {
@@ -58,7 +57,6 @@ class RealClusterTest {
     }
 
     @Test
-    @Tag("core")
     void putGetTxn_overEachMember_seeTheSame() {
         for (int node = 0; node < 3; node++) {
             String key = "any/" + node;
@@ -76,7 +74,6 @@ class RealClusterTest {
     }
 
     @Test
-    @Tag("core")
     void channels_inProcess_doTheSameWithoutTcp() {
         List<Channel> channels =
                 IntStream.range(0, 3).mapToObj(cluster::channel).toList();
@@ -88,7 +85,6 @@ class RealClusterTest {
     }
 
     @Test
-    @Tag("core")
     void puts_whileTheLeaderIsKilled_loseNothingThatWasAcknowledged() {
         ConcurrentLinkedQueue<String> acknowledged = new ConcurrentLinkedQueue<>();
         List<ClientException> failures = new ArrayList<>();
@@ -129,7 +125,7 @@ class RealClusterTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void isolatedMember_answersStaleAndRefusesTheRest() {
         int cut = anotherThan(cluster.awaitLeader());
         try (KvClient alone = clientOf(cut).withTimeout(Duration.ofSeconds(6));
@@ -172,6 +168,7 @@ class RealClusterTest {
     }
 
     @Test
+    @Tag("full")
     void put_rightAfterItsEndpointWasCutOff_movesOnAndIsAppliedOnce() {
         int leader = cluster.awaitLeader();
         try (KvClient own = clientOf(leader, anotherThan(leader))) {
@@ -185,6 +182,7 @@ class RealClusterTest {
     }
 
     @Test
+    @Tag("full")
     void session_overMembersThatLagDieAndComeBack_neverGoesBack() {
         int leader = cluster.awaitLeader();
         int lagging = anotherThan(leader);

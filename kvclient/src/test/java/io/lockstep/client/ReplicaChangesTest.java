@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The listeners of a replica, and a replica that starts while its cluster is down. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(180)
 final class ReplicaChangesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Local copies on three real nodes. */
-@Tag("cluster")
+@Tag("full")
 class ReplicaTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -50,7 +50,6 @@ class ReplicaTest extends OnThreeNodes {
     }
 
     @Test
-    @Tag("timing")
     void replica_whoseMemberIsCutOff_stillAnswersAndSaysThatItAges() {
         int leader = cluster.awaitLeader();
         int cut = (leader + 1) % 3;

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long lists from a real member, whose RangeStream works, is missing, or breaks. */
-@Tag("cluster")
+@Tag("full")
 final class ScanTest {
     private static final int KEYS = 200;
     private static final String VALUE = "v".repeat(20_000);

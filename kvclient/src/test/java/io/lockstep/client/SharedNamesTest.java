@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Recipes that have the same name, and other keys below a name. */
-@Tag("cluster")
+@Tag("full")
 final class SharedNamesTest extends WithCompetingClients {
     SharedNamesTest(EmbeddedCluster cluster) {
         super(cluster);

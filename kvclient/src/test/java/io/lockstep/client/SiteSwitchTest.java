@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The steps of a planned switch from site 1 to site 2, and what each failure means. */
 @Timeout(60)
-@Tag("timing")
+@Tag("full")
 final class SiteSwitchTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -21,8 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client that receives at most 200 KB/s. */
-@Tag("cluster")
-@Tag("timing")
+@Tag("full")
 @Timeout(120)
 class ThinLinkTest {
     private final EmbeddedCluster cluster = EmbeddedCluster.start(1);

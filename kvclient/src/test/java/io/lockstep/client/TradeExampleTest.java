@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The example of docs/use/embedding.md. {@code EmbeddingGuideTest} checks that the page has these lines. */
-@Tag("cluster")
+@Tag("full")
 class TradeExampleTest {
     @Test
     @Lockstep(nodes = 3)

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** One client that has the endpoints of two real sites: b follows a, and takes over. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(180)
 final class TwoSitesTest {
@@ -173,7 +172,6 @@ final class TwoSitesTest {
     }
 
     @Test
-    @Tag("timing")
     void plannedSwitch_ofASessionALeaseAndALock_allContinue() {
         Session session = both.session();
         try (Lease lease = both.sync().openLease(Duration.ofSeconds(5));

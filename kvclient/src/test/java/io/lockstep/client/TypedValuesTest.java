@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A value with a codec works wherever text does. */
-@Tag("cluster")
+@Tag("full")
 final class TypedValuesTest extends WithCompetingClients {
     private static final Codec<Long> NUMBER = Codec.ofText(Object::toString, Long::valueOf);
 

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two sites with the same cluster id, of which one accepts only small requests. */
-@Tag("cluster")
 @Tag("full")
 final class UnequalSiteLimitsTest {
     @TempDir

@@ -21,13 +21,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** {@code update} and {@code commitOnce}, also over a connection that loses answers and delivers requests again later. */
-@Tag("cluster")
-@Tag("core")
 @Lockstep(nodes = 1)
 @Timeout(180)
 final class UpdateTest {

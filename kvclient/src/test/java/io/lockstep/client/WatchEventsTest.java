@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches that hand over one event at a time, on three real nodes. */
-@Tag("cluster")
+@Tag("full")
 class WatchEventsTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** From which revision a watch starts, and from which it continues. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(180)
 final class WatchStartTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches of the client on three real nodes. */
-@Tag("cluster")
 class WatchTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -74,7 +73,6 @@ class WatchTest extends OnThreeNodes {
     }
 
     @Test
-    @Tag("core")
     void watch_whoseMemberDies_continuesElsewhereWithoutGapOrDouble() {
         long first = put("resumed", "0");
         Heard heard = new Heard();
@@ -103,6 +101,7 @@ class WatchTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("full")
     void watch_ofACompactedRevision_isToldSo() {
         put("compacted", "1");
         long kept = put("compacted", "2");
@@ -115,6 +114,7 @@ class WatchTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("full")
     void watch_ofARangeWithoutKeys_isRefused() {
         Heard heard = new Heard();
         WatchCreateRequest empty = WatchCreateRequest.newBuilder()
@@ -128,6 +128,7 @@ class WatchTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("full")
     void listeners_thatBlock_holdUpNoFuture() throws Exception {
         long from = put("blocked", "0");
         Heard blocked = new Heard();
@@ -148,6 +149,7 @@ class WatchTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("full")
     void listener_thatBlocks_holdsUpOnlyItsOwnWatch() {
         long from = put("slow", "0");
         Heard slow = new Heard();

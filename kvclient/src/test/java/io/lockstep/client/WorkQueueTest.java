@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queues on three real nodes. */
-@Tag("cluster")
+@Tag("full")
 class WorkQueueTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration TTL = Duration.ofSeconds(60);

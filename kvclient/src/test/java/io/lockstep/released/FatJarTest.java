@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A fat jar has only the first service file of each name. gRPC's registries are static, so the program gets its own JVM. */
-@Tag("cluster")
+@Tag("full")
 class FatJarTest {
     @TempDir
     Path temp;

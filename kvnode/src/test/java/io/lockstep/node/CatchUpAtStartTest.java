@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 class CatchUpAtStartTest {
     @TempDir

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node inside another program. */
-@Tag("cluster")
+@Tag("full")
 class EmbeddedNodeTest {
     private static final int RESTARTS = 20;
 

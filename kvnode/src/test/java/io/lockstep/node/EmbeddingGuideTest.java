@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The code of docs/use/embedding.md stands in a test, or in an application that .ci/use-as-library builds, word for word: so it compiles and runs. */
-@Tag("cluster")
+@Tag("full")
 class EmbeddingGuideTest {
     private static final Path ROOT = Path.of("..");
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Who may import whom: the table of docs/internals/packages.md, and what keeps replicated code deterministic (I12). */
-@Tag("checks")
+@Tag("full")
 class ImportRulesTest {
     private static final String BASE = "io.lockstep.node";
 

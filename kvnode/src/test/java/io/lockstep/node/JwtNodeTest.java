@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose tokens say themselves who shows them, and of which users they are. */
-@Tag("cluster")
+@Tag("full")
 class JwtNodeTest {
     @TempDir
     Path dir;

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes in this process, on real ports. */
-@Tag("cluster")
+@Tag("full")
 class KvNodeTest {
     private static final FatalHandler NO_FATAL = (what, cause) -> fail(what, cause);
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code --replace-lost-members}, a member that has lost its disk comes back by itself. */
-@Tag("cluster")
+@Tag("full")
 class LostDiskTest {
     private static final Recovery REPLACE = new Recovery(false, true);
     private static final String[] ALL = {"a", "b", "c"};

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The last member of a cluster gives a backup, or a cluster of one, with all that its log holds. */
-@Tag("cluster")
+@Tag("full")
 class LostMajorityTest {
     private static final Recovery FORCE = new Recovery(true, false);
 
@@ -268,7 +268,6 @@ class LostMajorityTest {
     }
 
     @Test
-    @Tag("full")
     void forcedSource_isStillFollowedByItsStandby() {
         EmbeddedConfig source = nodes.settings("a", "a").clientUrls(nodes.url("clients"));
         nodes.start(source);

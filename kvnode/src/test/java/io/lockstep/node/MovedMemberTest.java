@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Members that change their peer URLs, or have several. They get their settings as flags. */
-@Tag("cluster")
+@Tag("full")
 final class MovedMemberTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members return with an older disk, with the disk of another history, or with other names and addresses. */
-@Tag("cluster")
+@Tag("full")
 class ReturningMemberTest {
     private static final String[] ALL = {"a", "b", "c"};
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process with the launcher's plan for 512 MiB, on what it takes for 64 processors. */
-@Tag("cluster")
+@Tag("full")
 @EnabledOnOs(OS.LINUX)
 class SmallMemberLoadsTest {
     private static final int CLIENTS = 64;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A member is who its data directory says, whatever the settings say by now. */
-@Tag("cluster")
+@Tag("full")
 class StoredIdentityTest {
     @TempDir
     Path temp;

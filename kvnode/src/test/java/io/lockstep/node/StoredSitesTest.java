@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The shared prefixes, conflicts and numbered writes that a release has stored open whole: see {@link StoredSites}. */
-@Tag("cluster")
+@Tag("full")
 @ParameterizedClass(name = "{0}")
 @CsvSource({
     "/stored-by-1d1bc3a.zip.gz, 3",

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose clients show certificates. */
-@Tag("cluster")
+@Tag("full")
 @Tag("tls")
 class TlsNodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Docker Compose names its containers like app_etcd_1. */
-@Tag("cluster")
+@Tag("full")
 @Tag("tls")
 class UnderscoreHostsTest {
     @ParameterizedTest

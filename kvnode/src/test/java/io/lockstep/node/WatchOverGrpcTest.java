@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watches on a whole node. */
-@Tag("cluster")
 class WatchOverGrpcTest {
     @TempDir
     Path directory;
@@ -62,7 +61,6 @@ class WatchOverGrpcTest {
     }
 
     @Test
-    @Tag("core")
     void historyAndWhatFollows_areToldInOrder() {
         put("a", "1");
         put("b", "2");
@@ -87,6 +85,7 @@ class WatchOverGrpcTest {
     }
 
     @Test
+    @Tag("full")
     void clientThatReadsNothing_missesNothingWhenItDoes() {
         byte[] value = new byte[100_000];
         Watch watch = new Watch(node.channel());
@@ -113,6 +112,7 @@ class WatchOverGrpcTest {
     }
 
     @Test
+    @Tag("full")
     void historyUnderWrites_joinsWhatHappensWithoutGapOrDouble() throws Exception {
         for (int i = 0; i < 300; i++) {
             put("k/" + i % 7, "old");
@@ -145,7 +145,6 @@ class WatchOverGrpcTest {
     }
 
     @Test
-    @Tag("core")
     void compactedRevision_endsTheWatchWithIt() {
         put("a", "1");
         put("a", "2");
@@ -172,6 +171,7 @@ class WatchOverGrpcTest {
 
     /** 70 MB: more than the deletion's events may take in memory, with what they deleted. */
     @Test
+    @Tag("full")
     void largeDeletion_isHeardByAllButThoseForWhomItIsTooMuch() {
         ByteString megabyte = ByteString.copyFrom(new byte[1_000_000]);
         for (int i = 10; i < 80; i++) {
@@ -208,6 +208,7 @@ class WatchOverGrpcTest {
     }
 
     @Test
+    @Tag("full")
     void progressAsked_isAnsweredBehindTheEvents() {
         Watch watch = new Watch(node.channel());
         watch.request(100);
@@ -227,6 +228,7 @@ class WatchOverGrpcTest {
     }
 
     @Test
+    @Tag("full")
     void progressInterval_isTheOneThatWasSet() {
         node.close();
         node = KvNode.start(NodeConfig.embedded(directory.resolve("quick"))
@@ -250,6 +252,7 @@ class WatchOverGrpcTest {
     }
 
     @Test
+    @Tag("full")
     void nodeClosing_endsTheStreamAsStopped() {
         Watch watch = new Watch(node.channel());
         watch.request(100);

@@ -25,7 +25,7 @@ final class LeftoverCheckTest {
     }
 
     @Test
-    @Tag("cluster")
+    @Tag("full")
     void check_processRuns_namesIt() throws Exception {
         Process process = new ProcessBuilder("sleep", "600").start();
         try {
@@ -36,7 +36,7 @@ final class LeftoverCheckTest {
     }
 
     @Test
-    @Tag("cluster")
+    @Tag("full")
     void check_processWithoutOurVariableRunsBelowAnother_namesIt() throws Exception {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", "sleep 600 & echo $!; wait");
         builder.environment().keySet().retainAll(Set.of("PATH"));

@@ -21,8 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
-@Tag("tools")
+@Tag("full")
 class ComparisonTest {
     /** JVM options for nodes that run for only a few seconds. */
     private static final List<String> JAVA_OPTIONS =
@@ -32,7 +31,6 @@ class ComparisonTest {
     Path folder;
 
     @Test
-    @Tag("full")
     void pairs_ofTwoNullServers_measureBothAndLeaveNothing() throws Exception {
         LoadSpec load = new LoadSpec(WorkloadMix.GET, 2, 0, 0, 1, new LoadSpec.KeySpec(100, false, 16), 1);
         List<String> progress = new ArrayList<>();
@@ -62,7 +60,6 @@ class ComparisonTest {
     }
 
     @Test
-    @Tag("full")
     void run_ofZooKeeper_putsAndReads() throws Exception {
         LoadSpec.KeySpec keys = new LoadSpec.KeySpec(50, false, 16);
         List<LoadSpec> loads = Stream.of(WorkloadMix.PUT, WorkloadMix.GET, WorkloadMix.STALE_GET)
@@ -77,7 +74,6 @@ class ComparisonTest {
     }
 
     @Test
-    @Tag("full")
     void pairs_ofWrites_countTheCpuTimeAndTheBytesOfEachCall() throws Exception {
         LoadSpec load = new LoadSpec(WorkloadMix.TXN_SPREAD, 2, 0, 0, 1, new LoadSpec.KeySpec(500, false, 256), 1);
         Comparison.Pair pair = new Comparison(List.of(load), 0, false, folder, line -> {})
@@ -92,7 +88,6 @@ class ComparisonTest {
     }
 
     @Test
-    @Tag("full")
     void leader_asTheLoadsConnectionsFindIt_isThatOfTheHarness() throws Exception {
         try (LoopbackCluster cluster = LoopbackCluster.start(SystemUnderTest.named("lockstep", JAVA_OPTIONS), folder)) {
             SystemUnderTest deployed = new DeployedSystem(SystemUnderTest.named("lockstep", JAVA_OPTIONS), null, 0);
@@ -102,7 +97,6 @@ class ComparisonTest {
     }
 
     @Test
-    @Tag("full")
     void usage_ofAClusterThatLostAMember_saysSo() throws Exception {
         try (LoopbackCluster cluster = LoopbackCluster.start(new SystemUnderTest.Null(), folder)) {
             assertThat(cluster.usage().residentMiB()).isPositive();
@@ -125,7 +119,6 @@ class ComparisonTest {
      * The patches in {@code bench/ceilings} are only measured manually. This checks that one still applies and serves.
      */
     @Test
-    @Tag("full")
     void run_ofAServerWithAnIdleState_acknowledgesPutsAndKeepsNone() throws Exception {
         Path patch = Path.of("").toAbsolutePath().resolve("ceilings/idle-state.patch");
         SystemUnderTest idle = SystemUnderTest.named("patched=" + patch, JAVA_OPTIONS);

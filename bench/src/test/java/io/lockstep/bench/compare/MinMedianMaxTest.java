@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 class MinMedianMaxTest {
     @Test
     void median_ofOddAndEvenNumbers_isTheMiddle() {

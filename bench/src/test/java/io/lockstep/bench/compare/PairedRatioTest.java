@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 class PairedRatioTest {
     /** The machine's speed differs by a factor of four between pairs, and by a tenth within one. */
     private static PairedRatio onAnUnsteadyMachine(double trueRatio, long seed) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("tools")
+@Tag("full")
 class WarmUpTest {
     private static final JitCompilers NONE = new JitCompilers(Map.of(), false);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("tools")
+@Tag("full")
 class CrowdAccountingTest {
     @Test
     void deframer_withFramesOfAnyLength_findsEachMessage() {

@@ -21,11 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
 @Tag("full")
-@Tag("timing")
 @Timeout(300)
-@Tag("tools")
 class FleetTest {
     private static final int CLIENTS = 12;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@Tag("tools")
+@Tag("full")
 class SteadyWriterTest {
     private static GrpcConnections to(NullServer server) {
         return new GrpcConnections(new LoadSpec.Target(List.of(server.endpoint()), 1));

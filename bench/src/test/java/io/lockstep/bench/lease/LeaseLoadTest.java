@@ -10,10 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Tag("cluster")
 @Tag("full")
 @Timeout(120)
-@Tag("tools")
 final class LeaseLoadTest {
     private static final int LEASES = 200;
     private static final int TTL_SECONDS = 5;

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 class ClosedLoopTest {
     @Test
     void clients_moreThanConnections_keepToOneEach() {

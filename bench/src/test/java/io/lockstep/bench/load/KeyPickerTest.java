@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 class KeyPickerTest {
     private static final int KEYS = 1_000;
     private static final int DRAWS = 200_000;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("tools")
+@Tag("full")
 class LoadGeneratorTest {
     private static final LoadSpec.KeySpec FEW_KEYS = new LoadSpec.KeySpec(200, false, 32);
 

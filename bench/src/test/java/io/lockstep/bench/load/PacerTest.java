@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 class PacerTest {
     @Test
     void run_atARate_keepsTheScheduleAndIsNeverEarly() throws Exception {

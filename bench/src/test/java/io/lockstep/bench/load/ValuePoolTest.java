@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("tools")
+@Tag("full")
 class ValuePoolTest {
     @ParameterizedTest
     @CsvSource({"true, 0.25, 0.4", "false, 1, 1.01"})

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("tools")
+@Tag("full")
 final class CpuProfileTest {
     @Test
     void purpose_isTheFirstSign_elseWhoseCodeIsCalledLast() {

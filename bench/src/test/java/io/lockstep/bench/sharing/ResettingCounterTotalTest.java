@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class ResettingCounterTotalTest {
     @Test
     void counterThatRestarts_keepsWhatItHadCounted() {

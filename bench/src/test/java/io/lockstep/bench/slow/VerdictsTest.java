@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("tools")
+@Tag("full")
 class VerdictsTest {
     private static final double NEVER = Double.POSITIVE_INFINITY;
 

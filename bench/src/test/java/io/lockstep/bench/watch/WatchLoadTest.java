@@ -13,14 +13,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
-@Tag("tools")
+@Tag("full")
 class WatchLoadTest {
     @TempDir
     Path directory;
 
     @Test
-    @Tag("full")
     void everyEvent_isCountedAtEveryWatcherOfItsKey() throws InterruptedException {
         WatchSpec spec = new WatchSpec(20, 5, 6, 200, 1, 1, 32);
         try (KvNode node = KvNode.start(NodeConfig.embedded(directory.resolve("data"))

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command and its calls, without a browser. */
-@Tag("cluster")
+@Tag("full")
 final class ConsoleCommandTest {
     @TempDir
     static Path folder;

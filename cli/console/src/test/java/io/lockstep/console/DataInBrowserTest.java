@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.WindowType;
 
-@Tag("cluster")
 @Tag("full")
 final class DataInBrowserTest {
     private static final String VALUE = ".value:not(.diff)";

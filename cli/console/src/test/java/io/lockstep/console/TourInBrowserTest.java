@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 
-@Tag("cluster")
 @Tag("full")
 final class TourInBrowserTest {
     @TempDir

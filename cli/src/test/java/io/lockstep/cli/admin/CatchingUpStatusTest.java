@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
+@Tag("full")
 class CatchingUpStatusTest {
     @Test
     void member_isCatchingUp_statusSaysSo_andWritesGoToAnother(@TempDir Path folder) throws Exception {

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The story of docs/use/history.md: a user deletes a prefix, and it comes back. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 final class PointInTimeRecoveryTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Import, undo and replay at a cluster with low limits, users and a shared prefix. */
-@Tag("cluster")
+@Tag("full")
 final class BulkWritesTest {
     private static final int MAX_BYTES = 100_000;
     private static final int MAX_OPS = 10;

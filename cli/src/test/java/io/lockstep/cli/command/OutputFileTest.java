@@ -82,7 +82,7 @@ class OutputFileTest {
     }
 
     @Test
-    @Tag("cluster")
+    @Tag("full")
     void namedPipe_getsTheBytesAndStays() throws Exception {
         Path pipe = folder.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client of a command that runs for long, and the console's reader of metrics, use renewed files without a restart. */
-@Tag("cluster")
+@Tag("full")
 class RenewedCertificateTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -14,13 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
 final class AddAndTtlTest {
     @TempDir
     Path folder;
 
     @Test
-    @Tag("core")
     void commands_againstLockstep_addAndExpire() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1)) {
             check(cluster.endpoint(0));

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a person gets who types the words of other programs, or forgets {@code --prefix}; and {@code kv du}. */
-@Tag("cluster")
+@Tag("full")
 final class AtATerminalTest {
     private static EmbeddedCluster cluster;
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
+@Tag("full")
 final class PagedKeyReaderTest {
     @Test
     void next_valuesLargerThanExpected_arriveInSmallPages() {

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands for shared prefixes against three sites of one node. Each test has a prefix of its own. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(300)
 final class ShareCommandsTest {

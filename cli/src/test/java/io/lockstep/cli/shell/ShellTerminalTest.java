@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv shell} as a process at a real pseudo-terminal, which {@code script} makes. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(180)
 final class ShellTerminalTest {

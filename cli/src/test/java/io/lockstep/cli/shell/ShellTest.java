@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kv shell} without a terminal, on one real node; {@link ShellTerminalTest} has the terminal. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(120)
 final class ShellTest {
     @TempDir

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The list of a site's changes is complete, or it fails. */
-@Tag("cluster")
+@Tag("full")
 final class LostChangesExporterTest {
     private final EmbeddedCluster cluster = EmbeddedCluster.start(1);
     private final KvClient site =
@@ -103,7 +103,6 @@ final class LostChangesExporterTest {
     }
 
     @Test
-    @Tag("full")
     void write_revisionTooLargeForAWatch_listsItAndThoseAroundIt() {
         for (int i = 0; i < 65; i++) {
             site.sync().put("large/" + i, "x".repeat(1 << 20));
@@ -137,7 +136,6 @@ final class LostChangesExporterTest {
     }
 
     @Test
-    @Tag("full")
     void lost_atAnEtcd_saysWhatWorksThere() throws IOException {
         try (RealEtcd etcd = RealEtcd.start(directory);
                 KvClient client = KvClient.builder().endpoints(etcd.endpoint()).build()) {

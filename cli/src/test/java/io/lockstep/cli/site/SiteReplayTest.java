@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv site replay}, and the lists that it reads. */
-@Tag("cluster")
+@Tag("full")
 final class SiteReplayTest {
     private static EmbeddedCluster cluster;
     private static KvClient site;

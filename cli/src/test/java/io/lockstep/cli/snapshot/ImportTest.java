@@ -42,7 +42,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the migration from a running etcd to a Lockstep cluster with the same revisions. */
-@Tag("cluster")
 @Tag("full")
 class ImportTest {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);

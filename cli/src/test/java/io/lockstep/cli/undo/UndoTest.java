@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("cluster")
+@Tag("full")
 final class UndoTest {
     /** Below the default, so that a full batch is refused and has to be split. */
     private static final int MAX_TXN_OPS = 100;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-@Tag("cluster")
+@Tag("full")
 final class WrongClockTest {
     private static final long YEAR_MINUTES = Duration.ofDays(365).toMinutes();
 

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Short walks through the steps that have found faults. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(1200)
 final class WalkRegressionTest {

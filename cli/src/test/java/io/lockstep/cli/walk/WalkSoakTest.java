@@ -16,7 +16,6 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole walk. docs/internals/operators-walk.md describes the properties that choose a part of it. */
-@Tag("cluster")
 @Tag("soak")
 @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
 @Timeout(value = 1, unit = TimeUnit.DAYS)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short part of the operator's walk, and the proof that its oracles notice what they should. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(600)
 final class WalkTest {
     @TempDir

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The member is a busy loop. */
 @Tag("full")
-@Tag("tools")
 final class CpuLimitTest {
     private static final Duration SOME_PERIODS = Duration.ofMillis(500);
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class ProgramEnvironmentTest {
     @Test
     void discovery_ofAnotherCluster_isTurnedOff() {

@@ -6,7 +6,7 @@ import io.lockstep.harness.network.ExecutedWrite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class WriteTrapTest {
     private final WriteTrap trap = new WriteTrap();
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 class BandwidthLimitedLinksTest {
     private static final int BYTES = 300_000;
     private static final int BYTES_PER_SECOND = 200_000;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@Tag("tools")
+@Tag("full")
 final class ClientLinkTest {
     private static final long LEASE = 0x694d71ddacfda227L;
 

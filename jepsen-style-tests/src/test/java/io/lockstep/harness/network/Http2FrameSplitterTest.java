@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class Http2FrameSplitterTest {
     @Test
     void frames_arrivingByteByByte_areFoundWithoutPrefacePaddingAndExcess() {

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A {@link ClientLink} between real clients and a real member. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 final class LostAnswerTest {
     private static EmbeddedCluster cluster;

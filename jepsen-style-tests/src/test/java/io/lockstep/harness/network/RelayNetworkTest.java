@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Needs no root, no namespace and no tool. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(600)
 final class RelayNetworkTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-@Tag("tools")
+@Tag("full")
 final class ProcessTreeTest {
     /** Prints the ids of the shell, a child, and a daemon without the shell's session and environment. */
     private static final String FAMILY =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("tools")
+@Tag("full")
 class RequiredProgramTest {
     /** The first word of a command, or the first after the host that nsenter runs it on. */
     private static final Pattern STARTED = Pattern.compile(

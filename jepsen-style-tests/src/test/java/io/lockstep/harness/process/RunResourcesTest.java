@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("tools")
+@Tag("full")
 final class RunResourcesTest {
     /** No process 1 was started at that tick. */
     private static final String DEAD_OWNER = "1 -1";

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
+@Tag("full")
 @Timeout(30)
 final class ServerProcessTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
-@Tag("tools")
+@Tag("full")
 final class WaitTest {
     private final AtomicInteger attempts = new AtomicInteger();
 

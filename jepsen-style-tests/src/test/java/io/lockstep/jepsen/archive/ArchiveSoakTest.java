@@ -48,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Three processes archive into S3 under load, while leaders die, the network splits, and the store is slow, away or full.
  * Then all disks are lost. It needs root. {@code -Darchive.minutes=N} and {@code -Darchive.seed=N} change the run.
  */
-@Tag("cluster")
 @Tag("soak")
 @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
 final class ArchiveSoakTest {

@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Three processes archive to MinIO over TLS, yesterday and today. One leader's clock jumps a year ahead, and later another's
  * an hour back. Then all disks are lost, and {@code kv} restores. {@code -Darchive.seed=N} chooses other times.
  */
-@Tag("cluster")
 @Tag("soak")
 @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
 final class WrongClocksSoakTest {

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class BankCheckerTest {
     private static CheckResult check(Map<String, Long> balances, boolean overdraft) {
         return BankChecker.check(List.of(new BankChecker.Audit(balances, "audit")), 10, overdraft);

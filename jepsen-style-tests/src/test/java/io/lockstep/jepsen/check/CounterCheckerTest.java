@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class CounterCheckerTest {
     private static TimedCall<Use> added(long amount, long invoked, long returned) {
         return new TimedCall<>(new CounterChecker.Add(amount), invoked, returned, "add " + amount);

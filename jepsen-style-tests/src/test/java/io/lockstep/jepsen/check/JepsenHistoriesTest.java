@@ -22,8 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Banks, counters, sets and locks that Jepsen's own checkers have judged. */
-@Tag(PublishedHistoryFiles.PUBLISHED)
-@Tag("tools")
+@Tag("soak")
 final class JepsenHistoriesTest {
 
     @ParameterizedTest

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class LinearizabilitySearchTest {
     private static final int HISTORIES = 10_000;
     private final LinearizabilitySearch<State, Use> checker =

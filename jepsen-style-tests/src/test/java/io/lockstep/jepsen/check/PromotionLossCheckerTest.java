@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Site a acknowledges revisions 2 and 3. Site b has only revision 2 when it is promoted. */
-@Tag("tools")
+@Tag("full")
 final class PromotionLossCheckerTest {
     private static final long FIRST = 2 + StandbyHistoryFixture.SKIPPED + 1;
 

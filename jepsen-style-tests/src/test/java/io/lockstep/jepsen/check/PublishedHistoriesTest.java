@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Registers that Porcupine and Knossos have judged. */
-@Tag("tools")
+@Tag("full")
 final class PublishedHistoriesTest {
     @Test
-    @Tag(PublishedHistoryFiles.PUBLISHED)
+    @Tag("soak")
     void checker_etcdLogsOfPorcupine_sameVerdicts() throws IOException {
         Map<String, Boolean> expected = expected(PublishedHistoryFiles.published("porcupine/expected.txt"));
         expected.keySet().removeIf(name -> !name.startsWith("etcd_"));
@@ -43,7 +43,7 @@ final class PublishedHistoriesTest {
     }
 
     @Test
-    @Tag(PublishedHistoryFiles.PUBLISHED)
+    @Tag("soak")
     void checker_keyValueLogsOfPorcupine_sameVerdicts() throws IOException {
         try (Stream<Path> files = Files.list(PublishedHistoryFiles.published("porcupine/kv"))) {
             for (Path file : files.sorted().toList()) {
@@ -90,7 +90,7 @@ final class PublishedHistoriesTest {
     }
 
     @Test
-    @Tag(PublishedHistoryFiles.PUBLISHED)
+    @Tag("soak")
     void checker_registersOfKnossos_sameVerdicts() throws IOException {
         for (String verdict : List.of("good", "bad")) {
             try (Stream<Path> files = Files.list(PublishedHistoryFiles.published("knossos/cas-register/" + verdict))) {

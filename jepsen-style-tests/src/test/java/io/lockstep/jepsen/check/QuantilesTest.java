@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class QuantilesTest {
     @Test
     void at_valuesInAnyOrder_isTheSmallestThatTheShareDoesNotExceed() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Tag("tools")
+@Tag("full")
 final class RegisterCheckerTest {
     private static final Action READ = new Action.Read("k", Consistency.LINEARIZABLE);
     private static final Answer DONE = new Answer(3, true, List.of());

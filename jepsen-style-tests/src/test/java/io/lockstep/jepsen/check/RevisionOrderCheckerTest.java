@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class RevisionOrderCheckerTest {
     private static final Action READ = new Action.Read("k", Consistency.LINEARIZABLE);
     private final HistoryFixture store = new HistoryFixture();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class SetCheckerTest {
     private static final Action SCAN = new Action.Scan("s/", Consistency.LINEARIZABLE);
     private final HistoryFixture store = new HistoryFixture();

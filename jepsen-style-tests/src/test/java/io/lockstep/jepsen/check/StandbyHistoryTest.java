@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is promised of two sites, of which one follows the other, is judged as if there were one store. */
-@Tag("tools")
+@Tag("full")
 final class StandbyHistoryTest {
     private final StandbyHistoryFixture sites = new StandbyHistoryFixture();
 

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class TrueStalenessTest {
     private static TrueStaleness.Write write(long revision, long acknowledgedNanos) {
         return new TrueStaleness.Write(revision, acknowledgedNanos);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
-@Tag("tools")
+@Tag("full")
 final class ErrorClassifierTest {
     private static final Action WRITE = new Action.Write("k", "v");
     private static final Action READ = new Action.Read("k", Consistency.LINEARIZABLE);

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class FaultMatrixTest {
     private static final Set<Group> ALL =
             EnumSet.complementOf(EnumSet.of(Group.COPIES, Group.PROGRAM, Group.COMPACT_UNSEEN));

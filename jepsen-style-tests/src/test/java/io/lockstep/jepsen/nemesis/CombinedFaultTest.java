@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class CombinedFaultTest {
     private static final Fault HEALTHY = Fault.of(() -> ProblemList.NONE, () -> ProblemList.NONE);
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("tools")
+@Tag("full")
 class DataCorruptionFaultTest {
     @Test
     void filesIn_whileTheNodeDeletesThem_listsThemAll(@TempDir Path data) throws IOException {
@@ -39,7 +39,6 @@ class DataCorruptionFaultTest {
     }
 
     @Test
-    @Tag("full")
     void damageAndItsRepair_surviveAPowerCut() throws IOException {
         MachineRequirements.require(MachineCapability.DISKS);
         RunResources run = RunResources.claim();

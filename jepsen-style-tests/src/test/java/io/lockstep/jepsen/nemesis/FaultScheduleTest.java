@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("tools")
+@Tag("full")
 final class FaultScheduleTest {
     private static final long QUIET_MILLIS = 1_500;
     private static final List<FaultKind> ALL = Arrays.stream(FaultKind.values())

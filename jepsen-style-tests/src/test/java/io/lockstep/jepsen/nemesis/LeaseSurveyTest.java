@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class LeaseSurveyTest {
     private static final LeasedKey PLAIN = new LeasedKey("leader", 0xa1, 1);
 

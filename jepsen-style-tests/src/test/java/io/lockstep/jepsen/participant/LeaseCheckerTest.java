@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("tools")
+@Tag("full")
 class LeaseCheckerTest {
     private static final long SECOND = 1_000_000_000;
     private static final String A = "l/7/a";

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class LockCheckerTest {
     private static final long SECOND = 1_000_000_000;
     private static final String LOCK = "l/lock-0";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("tools")
+@Tag("full")
 final class ParticipantHistoryTest {
     private static final CheckerTolerances LEEWAY = new CheckerTolerances(
             List.of(new RequestedCompaction(3, 7)), false, 0.25, List.of(new CheckerTolerances.FaultInterval(1, 2)));

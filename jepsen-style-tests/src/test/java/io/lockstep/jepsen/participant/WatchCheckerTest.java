@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Tag("tools")
+@Tag("full")
 class WatchCheckerTest {
     private static final KeyVersion A2 = new KeyVersion("w/a", "one", 2, 2, 1);
     private static final KeyVersion A3 = new KeyVersion("w/a", "two", 2, 3, 2);

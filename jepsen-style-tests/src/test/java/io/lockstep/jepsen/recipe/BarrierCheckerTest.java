@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A barrier for two. */
-@Tag("tools")
+@Tag("full")
 final class BarrierCheckerTest {
     private static final long NEVER = BarrierVisit.NEVER;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Times are in seconds. The capacity is 3, and a writer takes all of it. */
-@Tag("tools")
+@Tag("full")
 final class MutualExclusionCheckerTest {
     private static final long SECOND = 1_000_000_000;
     private static final int WRITER = 3;

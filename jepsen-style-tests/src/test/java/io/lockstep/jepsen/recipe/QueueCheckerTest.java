@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Items a and b are added one after the other. */
-@Tag("tools")
+@Tag("full")
 final class QueueCheckerTest {
     private final List<EnqueueAttempt> added = new ArrayList<>();
     private final List<DequeueAttempt> taken = new ArrayList<>();

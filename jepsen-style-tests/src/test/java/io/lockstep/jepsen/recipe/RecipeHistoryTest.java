@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class RecipeHistoryTest {
     private static final EventLog LOG = new EventLog(
             List.of(

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 class AvailabilityCheckerTest {
     private static final String OUTAGE = "only nodes [] acknowledged a write within 60 s";
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the manual's faulty programs and their corrected twins. {@link ProgramRunTest} has the lock without fencing. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(900)
 final class ClassicMistakesTest {
     @TempDir
@@ -29,8 +29,6 @@ final class ClassicMistakesTest {
 
     /** A cluster of one saves CPU time. */
     @Test
-    @Tag("full")
-    @Tag("timing")
     void payment_whoseAnswerIsLost_isMadeTwiceUnlessFixed() {
         assertOnlyNaiveFails(ProgramRunTest.options(folder, "lost-answer", 300, 1), "payments.sh", 1, 8);
     }

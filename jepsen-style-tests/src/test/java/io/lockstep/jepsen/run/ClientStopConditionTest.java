@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class ClientStopConditionTest {
     private static final long PLANNED_END = 1_000;
     private static final long OVERTIME = ClientStopCondition.MAX_OVERTIME.toNanos();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("tools")
+@Tag("full")
 final class ConsistencyTradeoffTableTest {
     private static final long MILLI = 1_000_000;
     private static final Action WRITE = new Action.Write("k", "v");

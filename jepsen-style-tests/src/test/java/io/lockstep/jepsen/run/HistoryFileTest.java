@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("tools")
+@Tag("full")
 final class HistoryFileTest {
     private static final KeyVersion VERSION = new KeyVersion("k \"\u00e9", "v\n", 2, 3, 2);
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("tools")
+@Tag("full")
 final class HtmlReportTest {
     private static final long SECOND = 1_000_000_000L;
     private static final String MARKUP = "</script><script>console.log(1)</script><!--<script>";
@@ -59,7 +59,6 @@ final class HtmlReportTest {
     }
 
     @Test
-    @Tag("full")
     void page_inABrowser_drawsBothKindsOfProblem(@TempDir Path folder) throws Exception {
         HeadlessBrowser browser = HeadlessBrowser.find().orElseGet(() -> abort("no chromium on the PATH"));
         CheckResult pictured = new CheckResult(

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends signals to the real command. Its servers are scripts that never become ready, which saves their CPU time. */
-@Tag("cluster")
+@Tag("full")
 final class InterruptedRunTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class LeaseConditionFinderTest {
     private static final long STEP_NANOS = 500_000_000;
 

@@ -22,9 +22,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A quick failover does not count as an outage, so leases keep ageing while their holders reconnect. */
-@Tag("cluster")
 @Tag("soak")
-@Tag("timing")
 @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
 @Timeout(300)
 final class LeaseFailoverTest {

@@ -65,7 +65,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The way of {@link UpgradeTest} in seconds: members of both versions in one JVM, under less load. Every operation is judged as under faults.
  */
-@Tag("cluster")
 @Tag("full")
 @Timeout(400)
 final class MixedVersionsTest {

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One client of today lives through an upgrade from a release, the way back, and the upgrade again. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(400)
 final class NumberedUpgradeTest {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("tools")
+@Tag("full")
 final class ProgramReportTest {
     private static final FaultRecord PAUSE =
             new FaultRecord(FaultKind.PAUSE_COPY, List.of(1), 2_000_000_000L, 5_000_000_000L, 0, true, "copy 1", "");

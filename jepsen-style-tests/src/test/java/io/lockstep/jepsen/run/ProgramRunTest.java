@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs real programs. Where no node is hit, a cluster of one saves CPU time. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(600)
 final class ProgramRunTest {
     static final String EXAMPLES = "../kvclient/examples/src/main/standalone/";
@@ -82,7 +82,6 @@ final class ProgramRunTest {
     }
 
     @Test
-    @Tag("full")
     void program_thatTurnsOnAuthenticationAndFails_isUnknownWithTheReason() {
         String script = "for step in 'user add root:pw' 'user grant-role root root' 'auth enable'; do"
                 + " etcdctl --dial-timeout 60s --command-timeout 60s $step; done; exit 3";
@@ -105,8 +104,6 @@ final class ProgramRunTest {
     }
 
     @Test
-    @Tag("full")
-    @Tag("timing")
     void service_killedAfterAWrite_isRestartedAndStoppedAndLeavesNoProcess() throws IOException {
         List<String> command = new ArrayList<>(List.of("env", pathWithEtcdctl()));
         command.addAll(withDaemon(
@@ -130,8 +127,6 @@ final class ProgramRunTest {
     }
 
     @Test
-    @Tag("full")
-    @Tag("timing")
     void pause_ofAHolder_outlastsItsLeaseSoThatTheOtherCopyTakesOver() {
         // The holder keeps the lock until the other copy has it too, which only a fault of the holder can bring about.
         String held =

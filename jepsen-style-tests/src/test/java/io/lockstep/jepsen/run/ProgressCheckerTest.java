@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("tools")
+@Tag("full")
 final class ProgressCheckerTest {
     private static final long BEGAN_NANOS = Duration.ofSeconds(7).toNanos();
     private static final Interval NO_PAUSE = new Interval(0, 0);

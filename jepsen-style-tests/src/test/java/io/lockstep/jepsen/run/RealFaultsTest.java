@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * run at once, since each has its own hosts and disks and mostly waits. The seeds are fixed, so the command that a
  * failure prints repeats it.
  */
-@Tag("cluster")
 @Tag("full")
 @Timeout(400)
 @Execution(ExecutionMode.CONCURRENT)

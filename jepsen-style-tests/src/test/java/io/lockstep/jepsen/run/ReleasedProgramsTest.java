@@ -41,9 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Programs that were compiled against a release run unchanged with today's client, and both clients work side by side. */
-@Tag("cluster")
 @Tag("full")
-@Tag("releases")
 @Timeout(300)
 final class ReleasedProgramsTest {
     private static final Duration WAIT = Duration.ofSeconds(60);

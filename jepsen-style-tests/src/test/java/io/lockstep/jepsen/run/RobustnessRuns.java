@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Injects faults while a Go program sends the traffic of etcd's robustness tests, and lets etcd's model judge it. Only
  * {@code .ci/suites} runs this class, after it has built that program; the name keeps Maven from finding it otherwise.
  */
-@Tag("cluster")
 @Tag("full")
 @Timeout(900)
 final class RobustnessRuns {

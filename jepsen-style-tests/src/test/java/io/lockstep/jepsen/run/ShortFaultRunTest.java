@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,8 +18,6 @@ import org.junit.jupiter.api.Timeout;
  * Real processes under partitions and kills, in every build. Relays need no root and no other program, so this test is
  * never skipped.
  */
-@Tag("cluster")
-@Tag("core")
 @Timeout(600)
 final class ShortFaultRunTest {
     private static final List<FaultKind> FAULTS = List.of(FaultKind.PARTITION_LEADER, FaultKind.KILL_LEADER);

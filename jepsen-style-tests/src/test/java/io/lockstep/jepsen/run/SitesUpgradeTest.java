@@ -40,7 +40,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sites of a release and of today work together, and are upgraded one at a time. A client writes to each of them throughout. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(400)
 final class SitesUpgradeTest {

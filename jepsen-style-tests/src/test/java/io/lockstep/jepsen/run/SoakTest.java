@@ -16,8 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The whole matrix once: {@code mvn verify -Psoak}. */
-@Tag("cluster")
-@Tag("matrix")
 @Tag("soak")
 @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
 final class SoakTest {

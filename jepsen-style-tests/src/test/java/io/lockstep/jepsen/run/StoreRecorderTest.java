@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Records real clients, on their links to real members. Copy 1 speaks JSON, and copy 2 gRPC. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 final class StoreRecorderTest {
     private final HttpClient http =

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class TestOptionsTest {
     private static final LockstepServer SERVER =
             new LockstepServer(List.of("java", LockstepServer.MAIN_CLASS), List.of("--quota=1"), "");

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class TextReportTest {
     @Test
     void verdicts_certificate_keepsItsNameAndSaysWhatItChecks() {

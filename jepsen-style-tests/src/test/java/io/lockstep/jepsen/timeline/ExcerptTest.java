@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class ExcerptTest {
     private final Transcript run = new Transcript();
     private final List<Entry> printed = new ArrayList<>();

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class StoreHistoryTest {
     private final Transcript run = new Transcript();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Jepsen's checkers do not run here, so these tests check that the files have the format that they read. */
-@Tag("tools")
+@Tag("full")
 final class EdnHistoryWriterTest {
 
     private static Operation operation(

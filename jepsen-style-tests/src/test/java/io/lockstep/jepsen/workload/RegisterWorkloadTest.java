@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class RegisterWorkloadTest {
     private final Workload workload = new RegisterWorkload(10, true);
     private final SplittableRandom random = new SplittableRandom(1);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
 /** The examples on a real cluster of three. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(180)
 final class ExamplesTest {
     private static final Duration TIME = Duration.ofSeconds(3);

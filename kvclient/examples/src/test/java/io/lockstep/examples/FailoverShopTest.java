@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
 /** The shop at two real sites. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(180)
 final class FailoverShopTest {

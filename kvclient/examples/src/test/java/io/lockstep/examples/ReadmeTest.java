@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Java code of the README and of the page about the client compiles, runs, and prints what they say. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(120)
 final class ReadmeTest {
     private static final List<String> PORTS = List.of("127.0.0.1:2379", "127.0.0.1:22379", "127.0.0.1:32379");

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
 /** The examples that share a prefix, at two real sites. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(180)
 final class SharedExamplesTest {

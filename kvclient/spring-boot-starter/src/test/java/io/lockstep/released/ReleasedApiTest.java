@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A program that was written, or compiled, with a release's Java classes works with today's: nothing that it can call is gone. */
-@Tag("checks")
+@Tag("full")
 class ReleasedApiTest {
     /** A new field of a message adds getters to an interface that only the generated message and its builder implement. */
     private static final String NEW_FIELD = "METHOD_ADDED_TO_INTERFACE: io\\.lockstep\\.api\\.\\w+OrBuilder\\..*";

@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
 
-@Tag("cluster")
+@Tag("full")
 @SpringBootTest(properties = {"lockstep.endpoints=127.0.0.1:1", "lockstep.timeout=60s"})
 @Lockstep(nodes = 1, tls = true, flags = "--client-cert-auth")
 class IsolatedClusterTest {

@@ -40,7 +40,7 @@ import org.springframework.context.annotation.Configuration;
 
 /** The beans as applications get them, with a real cluster. */
 @Lockstep(nodes = 3)
-@Tag("cluster")
+@Tag("full")
 final class LockstepAutoConfigurationTest {
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(

@@ -18,7 +18,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.TestPropertySource;
 
 /** The application of a nested test class uses the nearest cluster, and does not outlive it. */
-@Tag("cluster")
+@Tag("full")
 class NestedClustersTest {
     private static final Set<ConfigurableApplicationContext> APPLICATIONS = new HashSet<>();
 

@@ -37,7 +37,7 @@ import org.springframework.core.env.Environment;
 
 /** Keys as properties, in applications that start as real ones do. */
 @Lockstep(nodes = 1)
-@Tag("cluster")
+@Tag("full")
 final class PropertySourceTest {
     private EmbeddedCluster cluster;
     private String prefix;

@@ -31,7 +31,7 @@ import org.springframework.integration.support.locks.PassThruLockRegistry;
 
 /** The keyspace, latches, workers and the registry of locks as beans. */
 @Lockstep(nodes = 1)
-@Tag("cluster")
+@Tag("full")
 final class RecipeBeansTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -50,8 +50,7 @@ import org.springframework.test.context.TestPropertySource;
             "lockstep.timeout=60s",
             "spring.main.banner-mode=off"
         })
-@Tag("cluster")
-@Tag("timing")
+@Tag("full")
 @SpringBootTest(properties = "lockstep.lease-ttl=2s")
 @Lockstep
 class TheatreTest {

@@ -16,7 +16,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Both generations of Jackson read what the other one wrote. */
-@Tag("cluster")
+@Tag("full")
 @Lockstep(nodes = 1)
 final class JsonCodecTest {
     record Job(String name, int attempts) {}

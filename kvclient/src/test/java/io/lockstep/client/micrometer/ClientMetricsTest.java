@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A registry of Micrometer's own, and a real node. */
-@Tag("cluster")
+@Tag("full")
 @Lockstep(nodes = 1)
 final class ClientMetricsTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();

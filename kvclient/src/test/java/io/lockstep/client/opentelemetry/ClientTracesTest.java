@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** OpenTelemetry's own SDK, and a real node. */
-@Tag("cluster")
+@Tag("full")
 @Lockstep(nodes = 1)
 final class ClientTracesTest {
     private static final Metadata.Key<String> PARENT = Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each method of the cluster reaches the nodes. The tests of {@code EmbeddedCluster} cover the faults in detail. */
-@Tag("cluster")
+@Tag("full")
 @Lockstep
 class IsolatedFaultsTest {
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Each method leaves the shared cluster in a bad state, and the next one needs it to work. */
-@Tag("cluster")
+@Tag("full")
 @Lockstep(nodes = 1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class IsolatedMisuseTest {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("cluster")
+@Tag("full")
 class IsolatedSettingsTest {
     @Test
     @Lockstep(nodes = 1, tls = true)

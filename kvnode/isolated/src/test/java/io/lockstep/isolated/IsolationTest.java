@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the server and the application see of each other, and what the server leaves on the disk. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 class IsolationTest {
     private final List<Process> jvms = new ArrayList<>();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each class has three nodes and kills the leader. The output says how long each waited for its first answer. */
-@Tag("cluster")
+@Tag("full")
 class ManyClassesTest {
     @TempDir
     Path folder;

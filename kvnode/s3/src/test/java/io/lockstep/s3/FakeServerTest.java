@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What MinIO does not do. One fake is the proxy, the store and the token service, so no call leaves this machine. */
-@Tag("cluster")
+@Tag("full")
 final class FakeServerTest {
     private static final String KEYS = "AWS_ACCESS_KEY_ID=id AWS_SECRET_ACCESS_KEY=secret";
     private static final String ROLE = "AWS_ROLE_ARN=arn:aws:iam::111111111111:role/r";

@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A measurement restarts a member, which could heal it. So each age has a life of its own.
  */
-@Tag("cluster")
 @Tag("full")
 class YearTest {
     private static final List<String> SCENARIOS = List.of(

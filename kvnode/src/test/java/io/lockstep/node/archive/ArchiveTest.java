@@ -75,7 +75,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes write an archive, in the situations that have broken the archives of other systems. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 final class ArchiveTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
  * Every method of the API, called with auth on by nobody, by one whose token is wrong, by a user without a role, by one who
  * may read one key, by one who may write it, and by root: who is let in, and who hears what, is as on a real etcd.
  */
-@Tag("cluster")
+@Tag("full")
 class AccessDifferentialTest {
     private static final Map<String, MethodDescriptor<?, ?>> METHODS = Stream.of(
                     KVGrpc.getServiceDescriptor(),
@@ -214,7 +214,6 @@ class AccessDifferentialTest {
     }
 
     @Test
-    @Tag("full")
     void everyMethod_calledByAnybody_isAnsweredAsByEtcd() throws Exception {
         Path etcd = Servers.etcdOrSkip();
         AuthSettings defaults = AuthSettings.DEFAULT;

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random calls of random users, with auth on and off, get the same answers as from a real etcd. */
-@Tag("cluster")
 @Tag("full")
 class AuthDifferentialTest {
     private static final int FIRST_SEED = Integer.getInteger("differential.firstSeed", 1);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random requests get the same answers, field by field, as from a real etcd. */
-@Tag("cluster")
+@Tag("full")
 class DifferentialTest {
     private static final int SEEDS = Integer.getInteger("differential.seeds", 50);
     /** A part of the 50, for the time of all tests together; CONTRIBUTING.md has the command for all. */
@@ -37,26 +37,22 @@ class DifferentialTest {
     private static final int MAX_MISMATCHES = Integer.getInteger("differential.maxMismatches", 5);
 
     @Test
-    @Tag("full")
     void randomSteps_sentToBoth_areAnsweredTheSame() {
         compare(Series.V3_7, "keys", SEEDS, StepGenerator::ofKeys);
     }
 
     @Test
-    @Tag("full")
     void randomStepsWithLeases_sentToBoth_areAnsweredTheSame() {
         compare(Series.V3_7, "leases", LEASE_SEEDS, StepGenerator::ofLeases);
     }
 
     @Test
-    @Tag("full")
     void randomCallsOfOperators_sentToBoth_areAnsweredTheSame() {
         compare(Series.V3_7, "upkeep", UPKEEP_SEEDS, StepGenerator::ofUpkeep);
     }
 
     /** Programs that were written for etcd 3.5 must get its answers too. */
     @Test
-    @Tag("full")
     void randomStepsWithLeases_sentToEtcd35_areAnsweredTheSame() {
         compare(Series.V3_5, "leases", OLD_ETCD_SEEDS, StepGenerator::ofLeases);
     }

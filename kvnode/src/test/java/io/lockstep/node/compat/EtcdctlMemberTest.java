@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcdctl's member commands print the same on a cluster of one as with a real etcd, refusals above all. */
-@Tag("cluster")
 @Tag("full")
 class EtcdctlMemberTest {
     /** SELF and LEARNER are ids, OWN is the peer address of the one member that runs. */

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcdctl over TLS, where its certificate is its user. */
-@Tag("cluster")
 @Tag("full")
 @Tag("tls")
 class EtcdctlOverTlsTest {

@@ -14,7 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** etcdctl prints the same, called in the same way, as with a real etcd. */
-@Tag("cluster")
 @Tag("full")
 class EtcdctlTest {
     @TempDir

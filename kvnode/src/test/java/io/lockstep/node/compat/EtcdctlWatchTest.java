@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcdctl watch prints the same as with a real etcd: history, what happens meanwhile, and how it ends. */
-@Tag("cluster")
 @Tag("full")
 class EtcdctlWatchTest {
     @TempDir

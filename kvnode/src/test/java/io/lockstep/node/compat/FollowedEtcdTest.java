@@ -29,7 +29,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A site that follows a real etcd has its keys, versions, revisions and leases. */
-@Tag("cluster")
 @Tag("full")
 class FollowedEtcdTest {
     private static final int KEYS = 200;

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leases, locks and elections over the JSON gateway are answered as by a real etcd, codes and texts included. */
-@Tag("cluster")
 @Tag("full")
 class GatewayRecipesTest {
     private static final List<String> STEPS = List.of(

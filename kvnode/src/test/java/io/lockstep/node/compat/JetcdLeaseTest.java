@@ -24,13 +24,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** jetcd does its lease operations; first on a real etcd, to see that the test expects the right things. */
-@Tag("cluster")
-@Tag("timing")
+@Tag("full")
 class JetcdLeaseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    @Tag("full")
     void leaseOperations_onEtcd_doWhatTheyDo() throws Exception {
         try (Server server = EtcdServer.start(Servers.etcdOrSkip())) {
             leaseOperations(server);

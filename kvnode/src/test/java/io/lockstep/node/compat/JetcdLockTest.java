@@ -23,12 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** jetcd locks and elects; first on a real etcd, to see that the test expects the right things. */
-@Tag("cluster")
+@Tag("full")
 class JetcdLockTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    @Tag("full")
     void locksAndElections_onEtcd_doWhatTheyDo() throws Exception {
         try (Server server = EtcdServer.start(Servers.etcdOrSkip())) {
             locksAndElections(server);

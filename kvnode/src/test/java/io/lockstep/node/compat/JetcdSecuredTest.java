@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** jetcd over TLS, as a user by certificate or password, and for maintenance. */
-@Tag("cluster")
+@Tag("full")
 @Tag("tls")
 class JetcdSecuredTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

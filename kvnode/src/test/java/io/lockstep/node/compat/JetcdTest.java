@@ -26,10 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** jetcd, the Java client of etcd, does its KV operations; first on a real etcd, to see that the test expects the right things. */
-@Tag("cluster")
+@Tag("full")
 class JetcdTest {
     @Test
-    @Tag("full")
     void kvOperations_onEtcd_doWhatTheyDo() throws Exception {
         try (Server server = EtcdServer.start(Servers.etcdOrSkip())) {
             kvOperations(server);

@@ -20,10 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** jetcd watches; first on a real etcd, to see that the test expects the right things. */
-@Tag("cluster")
+@Tag("full")
 class JetcdWatchTest {
     @Test
-    @Tag("full")
     void watches_onEtcd_hearWhatTheyHear() throws Exception {
         try (Server server = EtcdServer.start(Servers.etcdOrSkip())) {
             watches(server);

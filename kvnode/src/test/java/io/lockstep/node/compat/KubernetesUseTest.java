@@ -38,12 +38,11 @@ import org.junit.jupiter.api.Test;
  * revision, lists in pages of one revision, watches from there on, and compactions that several agree on by a key. First on
  * a real etcd, to see that the test expects the right things.
  */
-@Tag("cluster")
+@Tag("full")
 class KubernetesUseTest {
     private static final String PODS = "/registry/pods/default/";
 
     @Test
-    @Tag("full")
     void objects_onEtcd_areKept() throws Exception {
         try (Server server = EtcdServer.start(Servers.etcdOrSkip())) {
             objects(server);

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Alarms and what they forbid, and the other calls of operators: the same answers as a real etcd. */
-@Tag("cluster")
 @Tag("full")
 class MaintenanceDifferentialTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

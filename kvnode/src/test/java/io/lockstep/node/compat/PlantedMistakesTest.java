@@ -16,7 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Would {@link DifferentialTest} notice? Two etcds, one of them with a mistake in front of it, are told apart. */
-@Tag("cluster")
 @Tag("full")
 class PlantedMistakesTest {
     private static final int MAX_SEEDS = 50;

@@ -25,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a real etcd leaves behind is restored, and compared with that etcd key by key at every revision. */
-@Tag("cluster")
 @Tag("full")
 @Timeout(600)
 class RestoreFromEtcdTest {

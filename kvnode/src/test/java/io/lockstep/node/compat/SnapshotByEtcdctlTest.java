@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup that etcdctl took becomes a cluster of three. */
-@Tag("cluster")
 @Tag("full")
 class SnapshotByEtcdctlTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

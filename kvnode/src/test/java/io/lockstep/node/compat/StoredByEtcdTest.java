@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stored snapshot files and data directories of etcd are restored, and then answer as that etcd did. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 class StoredByEtcdTest {
     @TempDir

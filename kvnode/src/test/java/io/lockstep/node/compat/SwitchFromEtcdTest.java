@@ -23,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The last step of moving from a real etcd: Lockstep takes over once nobody writes there. */
-@Tag("cluster")
 @Tag("full")
 class SwitchFromEtcdTest {
     private static final LeadSiteRequest LEAD = LeadSiteRequest.getDefaultInstance();

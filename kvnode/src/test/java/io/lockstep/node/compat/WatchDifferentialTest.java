@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
  * The same writes, compactions and watches on a real etcd and here: each watch hears the same, event by event. Everything is
  * let settle before a compaction and before a watch is cancelled, since what a race decides differs on one etcd too.
  */
-@Tag("cluster")
 @Tag("full")
 class WatchDifferentialTest {
     private static final int FIRST_SEED = Integer.getInteger("differential.firstSeed", 1);

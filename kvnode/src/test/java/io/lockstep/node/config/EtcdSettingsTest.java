@@ -120,7 +120,7 @@ class EtcdSettingsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void everyRow_asFlagVariableAndLine_getsTheSameTreatment() {
         for (EtcdSettings.Row row : EtcdSettings.rows()) {
             for (String name : row.names()) {

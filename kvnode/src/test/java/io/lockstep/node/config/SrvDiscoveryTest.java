@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-@Tag("cluster")
+@Tag("full")
 class SrvDiscoveryTest {
     private static final SrvDiscovery.Records BROKEN = name -> {
         throw new ConfigException("DNS does not answer");

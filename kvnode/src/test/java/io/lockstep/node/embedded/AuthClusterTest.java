@@ -59,7 +59,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Auth over three members: who may do what is the same on each, whoever took the call. */
-@Tag("cluster")
+@Tag("full")
 class AuthClusterTest {
     private static final String ROOT_PASSWORD = "the-secret-of-root-4711";
     private static final String ANN_PASSWORD = "the-secret-of-ann-4711";

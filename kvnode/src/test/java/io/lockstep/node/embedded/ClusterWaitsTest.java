@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster does not wait for what can't happen any more. */
-@Tag("cluster")
+@Tag("full")
 class ClusterWaitsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk changes a byte in a table. No copy is made of that, and the member does not stay healthy. */
-@Tag("cluster")
+@Tag("full")
 public class DamagedTableTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Faults on three real nodes. */
-@Tag("cluster")
 class EmbeddedClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -81,7 +80,6 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("core")
     void start_threeNodes_answersOnEach() {
         put(0, "all", "1");
         for (int node = 0; node < 3; node++) {
@@ -109,7 +107,7 @@ class EmbeddedClusterTest {
 
     /** Small commands with large answers: one client could fill the member's memory with answers that wait for a paused member. */
     @Test
-    @Tag("timing")
+    @Tag("full")
     void putAcknowledgedByAll_moreAnswersThanMayWait_areSentAtOnceAndOthersGoOn() throws Exception {
         int leader = cluster.awaitLeader();
         int paused = anotherThan(leader);
@@ -141,7 +139,7 @@ class EmbeddedClusterTest {
 
     /** The follower that asks confirms the leader: a round would cost every member messages. */
     @Test
-    @Tag("timing")
+    @Tag("full")
     void get_throughAFollower_seesTheLastPut_withoutARoundOfTheLeader() throws Exception {
         int reads = 50;
         int leader = cluster.awaitLeader();
@@ -157,7 +155,6 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("core")
     void isolate_leader_anotherLeadsAndTheOldOneAnswersOnlyStaleReads() {
         put(0, "cut", "before");
         int old = cluster.awaitLeader();
@@ -180,7 +177,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void isolate_leader_refusesALinearizableReadWithinFiveSeconds() {
         int old = cluster.awaitLeader();
         cluster.isolate(old);
@@ -193,7 +190,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void put_noLeaderForMoreThanAnElection_isWrittenOnceTheMajorityIsBack() throws Exception {
         int old = cluster.awaitLeader();
         cluster.isolate(old);
@@ -207,6 +204,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void recover_inAnInterruptedThread_restartsTheNodeAndKeepsTheInterrupt() {
         cluster.kill(1);
         Thread.currentThread().interrupt();
@@ -218,6 +216,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void cut_twiceAndThenRestarted_addsUpAndLasts() {
         Calls.put(cluster.channel(0), "twice", "kept");
         cluster.cut(0);
@@ -235,6 +234,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void cut_withDelay_aLinearizableReadTakesARoundTrip() {
         Duration delay = Duration.ofMillis(100);
         int slow = anotherThan(cluster.awaitLeader());
@@ -247,7 +247,6 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("core")
     void partition_minorityAndMajority_onlyTheMajorityWrites() {
         cluster.partition(Set.of(0), Set.of(1, 2));
         cluster.awaitLeader();
@@ -261,6 +260,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void pause_leader_anotherLeadsAndTheOldOneFollowsWithoutLoss() {
         int old = cluster.awaitLeader();
         put(old, "pause", "1");
@@ -279,7 +279,6 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("core")
     void kill_leaderDuringPuts_losesNoAcknowledgedWrite() throws Exception {
         int old = cluster.awaitLeader();
         int other = anotherThan(old);
@@ -316,7 +315,6 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("core")
     void stop_andRestart_keepsPortsAndData() {
         put(1, "stop", "1");
         List<String> before = cluster.endpoints();
@@ -329,6 +327,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void cutAndHeal_returnWhenTheNodesHaveReacted() {
         int old = cluster.indexOf("leader");
         put(anotherThan(old), "price", "old");
@@ -343,6 +342,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void cut_ofANodeThatLags_letsItCatchUpFirst() {
         int leader = cluster.awaitLeader();
         int far = anotherThan(leader);
@@ -356,6 +356,7 @@ class EmbeddedClusterTest {
 
     /** A wait for such a node would last 30 s. */
     @Test
+    @Tag("full")
     @Timeout(29)
     void cutAndHeal_nodesArePausedOrHaveEnded_doNotWaitForThem() {
         int follower = anotherThan(cluster.awaitLeader());
@@ -373,6 +374,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void awaitLeader_theTestHasCutAllLinks_namesTheCuts() {
         cluster.partition(Set.of(0), Set.of(1), Set.of(2));
 
@@ -381,6 +383,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void indexOf_theNamesOfKv_countFromOne() {
         assertThat(Stream.of("node1", "n2", "3").map(cluster::indexOf)).containsExactly(0, 1, 2);
         assertThatThrownBy(() -> cluster.indexOf("0")).hasMessageContaining("node1 to node3");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * High availability as tools for databases make it, over the JSON gateway and nothing else: a key with a lease names the
  * primary, which keeps it alive; the others watch it and take over when it goes.
  */
-@Tag("cluster")
+@Tag("full")
 class LeaderElectionOverJsonTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String KEY = base64("/service/db/leader");
@@ -114,7 +114,6 @@ class LeaderElectionOverJsonTest {
     }
 
     @Test
-    @Tag("timing")
     void holderThatIsGone_isSucceededByTheOneThatWatches() {
         // The first call of each kind loads classes, which must not count against the leases.
         List<String> seenByTwo = watch(1);

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leases on three real nodes. */
-@Tag("cluster")
 class LeaseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -82,7 +81,7 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void keepAlive_letsALeaseOutliveItsTtl() {
         LeaseGrantResponse granted = grant(0, 1);
         attach(0, "alive", granted.getID());
@@ -99,6 +98,7 @@ class LeaseTest {
     }
 
     @Test
+    @Tag("full")
     void keepAlive_ofALeaseThatIsNotThere_isAnsweredWithNoTime() {
         try (KeepAliveStream stream = KeepAliveStream.open(cluster.channel(0))) {
             assertThat(stream.once(4711).getTTL()).isZero();
@@ -110,6 +110,7 @@ class LeaseTest {
 
     /** etcd #20616: a success after the revoke. */
     @Test
+    @Tag("full")
     void keepAlive_afterARevokeThatWasAcknowledged_neverSucceeds() {
         for (int round = 0; round < 20; round++) {
             long lease = grant(round % 3, 60).getID();
@@ -124,6 +125,7 @@ class LeaseTest {
     }
 
     @Test
+    @Tag("full")
     void keepAlivesOfManyLeases_onOneStream_areAllAnswered() {
         List<Long> ids = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
@@ -139,7 +141,7 @@ class LeaseTest {
 
     /** etcd #15247, #17465: a leader that is stuck while others renew must end nothing when it wakes up. */
     @Test
-    @Tag("timing")
+    @Tag("full")
     void leaderThatWasStuck_endsNoLeaseThatOthersKeptAlive() {
         LeaseGrantResponse granted = grant(0, 2);
         attach(0, "stuck", granted.getID());
@@ -167,6 +169,7 @@ class LeaseTest {
     }
 
     @Test
+    @Tag("full")
     void keepAlive_whileNobodyLeads_isToldUnavailable() {
         long lease = grant(0, 60).getID();
         int leader = cluster.awaitLeader();
@@ -182,6 +185,7 @@ class LeaseTest {
     }
 
     @Test
+    @Tag("full")
     void leases_withoutAMajority_areListedOnlyForEtcdsGoClient() {
         long lease = grant(0, 60).getID();
         int left = (cluster.awaitLeader() + 1) % 3;
@@ -206,7 +210,6 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("core")
     void lease_thatNobodyKeepsAlive_endsWithItsKeysOnEveryMember() {
         assertThat(grant(0, 1).getTTL()).isBetween(1L, 2L);
         long begun = System.nanoTime();
@@ -225,7 +228,6 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("core")
     void revoke_ofALeaseWithKeys_deletesThemInOneRevision() {
         long lease = grant(0, 60).getID();
         attach(0, "r/b", lease);
@@ -244,6 +246,7 @@ class LeaseTest {
     }
 
     @Test
+    @Tag("full")
     void leases_areListedInTheOrderOfTheirEnds() {
         List<Long> ids = new ArrayList<>();
         for (long ttl : List.of(300, 100, 200)) {
@@ -256,7 +259,7 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void remainingTime_survivesTheLossOfTheLeader() {
         long lease = grant(0, 12).getID();
         attach(0, "survives", lease);
@@ -278,7 +281,7 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void lease_whileTheMajorityIsAway_doesNotAge() throws InterruptedException {
         int leader = cluster.awaitLeader();
         long begun = System.nanoTime();
@@ -292,7 +295,7 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void follower_afterARestart_learnsTheAgeFromTheLeader() {
         long lease = grant(0, 600).getID();
         int leader = cluster.awaitLeader();

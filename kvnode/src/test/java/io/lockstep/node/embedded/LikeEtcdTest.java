@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What etcd's tools read of a cluster: the series of its alert rules and dashboard, and the fields of 3.6 and 3.7. */
-@Tag("cluster")
+@Tag("full")
 class LikeEtcdTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

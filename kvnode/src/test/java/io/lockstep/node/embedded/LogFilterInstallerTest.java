@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The log of an application's tests, in which no logger but the root has a level. */
-@Tag("cluster")
+@Tag("full")
 class LogFilterInstallerTest {
     private static final String JRAFT = "com.alipay.sofa.jraft";
 

@@ -16,7 +16,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
+@Tag("full")
 final class LoneRestartTest {
     @Test
     void member_startedAloneAfterACrash_showsAllThatItHadApplied_andNothingUncommitted() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How many read replicas a cluster may have is up to who runs it. */
-@Tag("cluster")
+@Tag("full")
 class MaxLearnersTest {
     @Test
     void memberAdd_upToTheLearnersThatTheNodeAllows_isTaken(@TempDir Path directory) {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that come and go, on real nodes. */
-@Tag("cluster")
 class MemberChangeTest {
     private EmbeddedCluster cluster;
     private JoiningNodes joiningNodes;
@@ -57,6 +56,7 @@ class MemberChangeTest {
     }
 
     @Test
+    @Tag("full")
     void deadMember_isReplacedByANewOneThatCountsForTheMajority() {
         start();
         Calls.put(cluster.channel(0), "before", "1");
@@ -114,7 +114,6 @@ class MemberChangeTest {
     }
 
     @Test
-    @Tag("core")
     void learner_getsTheDataAndServesStaleReadsAloneUntilItIsPromoted() {
         startWithStableLeader();
         Calls.put(cluster.channel(0), "k", "1");
@@ -165,7 +164,6 @@ class MemberChangeTest {
     }
 
     @Test
-    @Tag("core")
     void leader_removedByItself_handsOverAndStops() {
         startWithStableLeader();
         int leader = cluster.awaitLeader();
@@ -187,6 +185,7 @@ class MemberChangeTest {
     }
 
     @Test
+    @Tag("full")
     void changes_thatWouldHurt_areRefusedInEtcdsWords() {
         start();
         Channel channel = channel();
@@ -239,6 +238,7 @@ class MemberChangeTest {
     }
 
     @Test
+    @Tag("full")
     void stranger_orOneWhoseDiskWasWiped_isNotLetIn() {
         startWithStableLeader();
         Channel channel = channel();
@@ -255,6 +255,7 @@ class MemberChangeTest {
     }
 
     @Test
+    @Tag("full")
     void leaderLostRightAfterAChange_nextOneFinishesIt() {
         start();
         Member added = JoiningNodes.add(channel(), joiningNodes.newPeerUrl("n4"), true);
@@ -304,6 +305,7 @@ class MemberChangeTest {
     }
 
     @Test
+    @Tag("full")
     void clusterShrunkToOne_growsAgainWithoutAPause() {
         start();
         Channel channel = cluster.channel(0);
@@ -329,6 +331,7 @@ class MemberChangeTest {
     }
 
     @Test
+    @Tag("full")
     void removedWhileCutOff_returnsStopsAndDisturbsNobody() {
         startWithStableLeader();
         int leader = cluster.awaitLeader();
@@ -349,6 +352,7 @@ class MemberChangeTest {
     }
 
     @Test
+    @Tag("full")
     void learnerThatRestartedAndWasPromoted_standsForElection() {
         start();
         int leader = cluster.awaitLeader();
@@ -384,6 +388,7 @@ class MemberChangeTest {
     }
 
     @Test
+    @Tag("full")
     void founderOfItsOwn_whoseDiskWasWipedAfterOthersJoined_isStopped() {
         start();
         try (EmbeddedCluster alone = EmbeddedCluster.builder(1)

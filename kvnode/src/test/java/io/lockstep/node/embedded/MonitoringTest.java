@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard and the alerts ask for nothing that a node does not tell. */
-@Tag("cluster")
+@Tag("full")
 class MonitoringTest {
     private static final Path DASHBOARD = Path.of("..", "docs", "grafana-dashboard.json");
     private static final Path ALERTS = Path.of("..", "docs", "alert-rules.yaml");

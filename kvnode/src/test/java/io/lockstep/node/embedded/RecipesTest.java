@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What queues for locks and elections do beyond what a real etcd can be compared in; on three nodes. */
-@Tag("cluster")
+@Tag("full")
 class RecipesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

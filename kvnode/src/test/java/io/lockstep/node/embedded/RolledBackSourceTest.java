@@ -18,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A source whose disk is rolled back. Its first keys and its newest change are like the standby's, so no sample shows it. */
-@Tag("cluster")
 @Tag("full")
 class RolledBackSourceTest {
     private final EmbeddedCluster source = EmbeddedCluster.start(1);

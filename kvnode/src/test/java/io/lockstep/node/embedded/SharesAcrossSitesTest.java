@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The calls that need a real peer: {@code ack=sites}, and conflicts as they appear. */
-@Tag("cluster")
 @Tag("full")
 class SharesAcrossSitesTest {
     private static final ByteString PREFIX = copyFromUtf8("carts/");

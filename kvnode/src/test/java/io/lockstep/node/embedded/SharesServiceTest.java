@@ -62,7 +62,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The service {@code Shares} at a site of three members with users. The test plays its peer b, which only pulls. */
-@Tag("cluster")
+@Tag("full")
 class SharesServiceTest {
     private static final String PASSWORD = "the-secret-4711";
     private static final String DENIED = "permission denied";

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A planned switch between two clusters, while clients write and watch. */
-@Tag("cluster")
 @Tag("full")
 class SiteSwitchTest {
     private static EmbeddedCluster a;

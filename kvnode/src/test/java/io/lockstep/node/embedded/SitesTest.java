@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which of two sites leads: decisions of persons, and what a site finds out by itself. */
-@Tag("cluster")
 @Tag("full")
 class SitesTest {
     private EmbeddedCluster a;

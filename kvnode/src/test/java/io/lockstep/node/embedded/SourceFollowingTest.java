@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that follows another one has its revisions, whatever happens to members of either. */
-@Tag("cluster")
 @Tag("full")
 class SourceFollowingTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A standby gets its source's data whatever the limits of the source are, and however it uses revisions and leases. */
-@Tag("cluster")
 @Tag("full")
 class SourceQuirksTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The dial at a standby: each consistency with a source that answers, is slow, or is lost. */
-@Tag("cluster")
 @Tag("full")
 class StandbyReadsTest {
     private static final long TTL_SECONDS = 2;
@@ -108,7 +107,6 @@ class StandbyReadsTest {
 
     /** What is left of a standby then: stale reads with a true bound, and all that is needed to promote it. */
     @Test
-    @Tag("timing")
     void source_isLost_standbySaysSoAndCanTakeOver() throws Exception {
         Upkeep forgetful = Upkeep.DEFAULT.withCompaction(new CompactionRule.Periodic(Duration.ofMillis(100)));
         try (EmbeddedCluster a = EmbeddedCluster.start(1);

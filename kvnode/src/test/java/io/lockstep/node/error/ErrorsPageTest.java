@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Generates the table of docs/use/errors.md. After a change, run this test, and copy kvnode/target/errors.md there. */
-@Tag("checks")
+@Tag("full")
 final class ErrorsPageTest {
     private static final Path PAGE = Path.of("../docs/use/errors.md");
     private static final String HEADER = "| text | cause | retry |\n";

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dworst.inputs=REGEX} selects among the {@link WorstInputs}.
  */
 @Tag("full")
-@Tag("cluster")
 @EnabledOnOs(OS.LINUX)
 final class WorstInputsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(20);

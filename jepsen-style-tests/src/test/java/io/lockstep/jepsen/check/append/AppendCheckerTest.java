@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Tag("tools")
+@Tag("full")
 final class AppendCheckerTest {
     private static final int HISTORIES = 10_000;
 

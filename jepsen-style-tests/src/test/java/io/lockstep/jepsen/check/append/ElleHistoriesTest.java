@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Histories that Elle has judged: the same verdicts, and for small ones the same names of what is wrong. */
-@Tag("tools")
+@Tag("full")
 final class ElleHistoriesTest {
     /** On a read of what nobody appended Elle gives up; that there are no dependencies at all is no anomaly here. */
     private static final String GIVES_UP = "error";
@@ -56,7 +56,7 @@ final class ElleHistoriesTest {
     }
 
     @Test
-    @Tag(PublishedHistoryFiles.PUBLISHED)
+    @Tag("soak")
     void checker_largerHistories_sameVerdicts() throws IOException {
         assertThat(judge(PublishedHistoryFiles.published("elle/huge-scc.edn")).verdict())
                 .isEqualTo(Verdict.INVALID);
@@ -73,7 +73,7 @@ final class ElleHistoriesTest {
 
     /** Registers that are written once each are lists with one element: who wrote them is not in these histories. */
     @Test
-    @Tag(PublishedHistoryFiles.PUBLISHED)
+    @Tag("soak")
     void checker_registersWrittenOnce_sameVerdicts() throws IOException {
         List<Transaction> longFork = new ArrayList<>();
         for (String register : List.of("0", "1", "2")) {

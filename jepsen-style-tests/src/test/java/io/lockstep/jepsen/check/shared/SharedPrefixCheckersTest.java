@@ -11,7 +11,7 @@ import io.lockstep.jepsen.history.Outcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 final class SharedPrefixCheckersTest {
     private static final String LOST = "no write lost";
     private static final String REVIVED = "none revived";

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("tools")
+@Tag("full")
 final class ExactlyOnceCheckerTest {
     private static final EnqueueAttempt GOOD = new EnqueueAttempt("good", 1, 2, Outcome.OK);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each test starts with a right history of each recipe. */
-@Tag("tools")
+@Tag("full")
 final class ManagedRecipeHistoryTest {
     private final List<EventLog.Change> log = new ArrayList<>();
     private final List<LockOrPermitHold> holds = new ArrayList<>();

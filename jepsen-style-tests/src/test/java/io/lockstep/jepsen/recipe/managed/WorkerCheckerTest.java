@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each test starts with the item "good", which was finished at its second attempt, and "bad", which is a dead letter. */
-@Tag("tools")
+@Tag("full")
 final class WorkerCheckerTest {
     private final List<EnqueueAttempt> added = new ArrayList<>();
     private final List<HandlerAttempt> attempts = new ArrayList<>();

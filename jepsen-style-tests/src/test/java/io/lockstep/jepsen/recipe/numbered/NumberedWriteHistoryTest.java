@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("full")
 class NumberedWriteHistoryTest {
     private static final List<NumberedWriteRecord> TWO = List.of(sent(1, Outcome.OK, "0"), sent(2, Outcome.OK, "1"));
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-@Tag("slow")
+@Tag("full")
 @EnabledOnOs(OS.LINUX)
 class SendBufferLimitTest {
     private static final int ANSWER_BYTES = 64 << 10;

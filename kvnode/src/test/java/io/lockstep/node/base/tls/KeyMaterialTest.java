@@ -85,7 +85,7 @@ class KeyMaterialTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void context_thatTheJdkRefuses_namesTheFilesAndTheFirstCause() throws Exception {
         TestCa.Issued own = new TestCa("root").issue("port");
         SslContextBuilder twice = SslContextBuilder.forServer(own.key(), own.certificate(), own.certificate());
@@ -98,7 +98,7 @@ class KeyMaterialTest {
     /** As {@code openssl genrsa -traditional}, cfssl and kubeadm write it. */
     @ParameterizedTest
     @ValueSource(ints = {1024, 2048})
-    @Tag("slow")
+    @Tag("full")
     void rsaKey_ofPkcs1_isRead(int bits) throws Exception {
         KeyPair pair = pair("RSA", bits);
         TestCa.write(certificate, TestCa.pem(selfSigned(pair, "SHA256withRSA")));

@@ -76,7 +76,7 @@ class MemberTlsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void allowedNames_countInBothDirections() throws Exception {
         TlsRules rules = new TlsRules(TlsProtocols.ALL, Optional.empty(), List.of("member"), List.of());
         MemberTls member = member(files("member"), rules);
@@ -88,7 +88,7 @@ class MemberTlsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void revokedMember_isRefusedInBothDirections() throws Exception {
         MemberTls revoked = member(files("revoked"), TlsRules.NONE);
         Path list = Files.write(

@@ -57,7 +57,7 @@ class NativeTlsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void reload_freesTheOldContext_whenItsLastConnectionCloses() throws Exception {
         ReloadingSslContext server = new ReloadingSslContext(port, false, () -> SslProvider.OPENSSL);
         var old = (ReferenceCountedOpenSslContext) port.withNewest(server, Function.identity());

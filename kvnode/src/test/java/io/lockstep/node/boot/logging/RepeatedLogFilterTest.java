@@ -17,7 +17,7 @@ class RepeatedLogFilterTest {
     private long nowMillis = 1_000_000;
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void lineOfALibrary_twiceASecondForADay_appearsATenfoldNotAHundredThousandfold() {
         long before = nowMillis;
         int shown = 0;

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** The addresses of the client port and what they demand, from the flags to the sockets. */
-@Tag("cluster")
+@Tag("full")
 @Tag("tls")
 class ListenAddressesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

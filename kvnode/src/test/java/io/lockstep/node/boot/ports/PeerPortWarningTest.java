@@ -20,7 +20,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Tag("cluster")
+@Tag("full")
 class PeerPortWarningTest {
     @TempDir
     Path directory;

@@ -11,7 +11,7 @@ import java.net.URI;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
+@Tag("full")
 final class TestPortAllocatorTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 

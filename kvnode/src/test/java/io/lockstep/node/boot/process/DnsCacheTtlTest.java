@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
-@Tag("timing")
+@Tag("full")
 class DnsCacheTtlTest {
     @TempDir
     Path directory;

@@ -47,7 +47,7 @@ import picocli.CommandLine;
  * Members that are started as {@code etcd}, with the settings that other projects give to it. Only addresses and paths
  * differ: DIR is a folder of the test, and each port from 2379 to 2383 becomes a free one.
  */
-@Tag("cluster")
+@Tag("full")
 class InPlaceOfEtcdTest {
     private static final Pattern PORT = Pattern.compile("(?<=:)23[78]\\d\\b");
     private static final Map<String, String> AS_ETCD = Map.of("KV_ENTRY_POINT", "etcd");

@@ -43,7 +43,6 @@ import picocli.CommandLine;
  * Starts a real etcd with each of a thousand generated settings, and demands a running node wherever it runs. The manual
  * must give the reason for each setting that is refused nevertheless. It takes some minutes.
  */
-@Tag("cluster")
 @Tag("soak")
 @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
 final class SettingsDifferentialTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** The test listens in systemd's place, in the abstract namespace. {@code .ci/package} does so at a path. */
-@Tag("cluster")
+@Tag("full")
 @EnabledOnOs(OS.LINUX)
 class SystemdNotifierTest {
     private static final int MSG_DONTWAIT = 0x40;

@@ -113,7 +113,7 @@ class BackupFileTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void check_anyByteChanged_isRefusedWithOneLine() throws IOException {
         for (int at = 0; at < whole.length; at += at < 300 ? 1 : 1 + RANDOM.nextInt(700)) {
             byte[] damaged = whole.clone();

@@ -126,14 +126,14 @@ class EtcdLogTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void lastFile_missing_isNoticed() throws IOException {
         Path full = log.entry(1, 1, "x".repeat(64_000_000)).cut(2);
         assertThatThrownBy(() -> after(1)).hasMessageContaining("lacks the file after " + full.getFileName());
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void lastFile_justFilledByASmallWrite_needsNoNextOne() throws IOException {
         log.entry(1, 1, "x".repeat(63_999_000)).entry(1, 2, LONG).cut(3);
         assertThat(after(1)).containsExactly(LONG);
@@ -160,7 +160,7 @@ class EtcdLogTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void lastRecord_tornWhereItMakesTheFileGrow_isDropped() throws IOException {
         Path file = log.entry(1, 1, "a").entry(1, 2, "x".repeat(64_000_100)).end();
         try (RandomAccessFile cut = new RandomAccessFile(file.toFile(), "rw")) {

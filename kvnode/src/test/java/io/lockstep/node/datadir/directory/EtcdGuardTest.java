@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens if etcd, or a script for it, meets a data directory of Lockstep. */
-@Tag("cluster")
+@Tag("full")
 final class EtcdGuardTest {
     @TempDir
     Path folder;

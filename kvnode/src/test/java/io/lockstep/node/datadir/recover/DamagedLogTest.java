@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The only member has stopped, and something has happened to the files of its log. */
-@Tag("cluster")
+@Tag("full")
 class DamagedLogTest {
     @TempDir
     Path temp;

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup of one cluster becomes the beginning of another. */
-@Tag("cluster")
+@Tag("full")
 public class BackupRestorerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -249,7 +249,6 @@ public class BackupRestorerTest {
     }
 
     @Test
-    @Tag("full")
     void restore_asRoot_givesTheFilesToTheOwnerOfTheDirectory() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
         Path file = save(source().channel(), temp.resolve("backup.db"));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
+@Tag("full")
 class DamagedBackupTest {
     @Test
     void backup_withCorrectChecksumsOverADamagedTable_isRefusedByStatusAndRestore(@TempDir Path temp)

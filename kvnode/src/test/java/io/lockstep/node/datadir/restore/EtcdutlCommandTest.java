@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the program as a process, because it depends on the working directory and on variables. */
-@Tag("cluster")
+@Tag("full")
 final class EtcdutlCommandTest {
     @TempDir
     static Path folder;

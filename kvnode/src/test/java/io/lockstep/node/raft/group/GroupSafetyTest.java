@@ -36,7 +36,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a group of three must survive, or stop for. */
-@Tag("cluster")
+@Tag("full")
 class GroupSafetyTest {
     @TempDir
     Path directory;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the calls of clients are decided by: who leads, as each member is told. */
-@Tag("cluster")
+@Tag("full")
 class LeadershipTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -116,7 +116,6 @@ class LeadershipTest {
     }
 
     @Test
-    @Tag("timing")
     void leader_whileNoMemberCanListen_stays() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
             cluster.commit("a");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
+@Tag("full")
 class RaftGroupTest {
     @TempDir
     Path directory;
@@ -113,7 +113,6 @@ class RaftGroupTest {
     }
 
     @Test
-    @Tag("timing")
     void propose_committed_isAppliedByAllBeforeTheNextHeartbeat() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3)) {
             cluster.heartbeat = Duration.ofSeconds(10);

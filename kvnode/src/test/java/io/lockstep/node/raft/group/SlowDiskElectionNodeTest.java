@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One real member with entries in its log, which gets the requests of two members that have stopped. */
-@Tag("cluster")
+@Tag("full")
 class SlowDiskElectionNodeTest {
     @TempDir
     static Path directory;

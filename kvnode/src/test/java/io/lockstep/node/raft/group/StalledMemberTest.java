@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members, whose writes to the log or whose apply threads hang until the test releases them. */
-@Tag("cluster")
+@Tag("full")
 class StalledMemberTest {
     private static final String SLOW_LOG = "writes to the Raft log hang or are very slow";
 
@@ -70,7 +70,6 @@ class StalledMemberTest {
     }
 
     @Test
-    @Tag("timing")
     void leader_whoseLogIsOnlySlow_isNamedAndFollows() {
         Member slow = cluster.leader();
         slowLogs.add(slow);

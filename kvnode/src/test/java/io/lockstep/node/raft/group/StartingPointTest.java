@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What JRaft reads again at a start, of a state that is newer than the newest snapshot. */
-@Tag("cluster")
+@Tag("full")
 class StartingPointTest {
     @TempDir
     Path directory;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of one: everything that a single disk can do to a member before it starts. */
-@Tag("cluster")
+@Tag("full")
 class StartupSafetyTest {
     @TempDir
     Path directory;

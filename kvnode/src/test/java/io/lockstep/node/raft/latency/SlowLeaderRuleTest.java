@@ -24,7 +24,7 @@ class SlowLeaderRuleTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void leader_inTheSmallerRegion_handsOverToTheMajority() {
         SimulatedLatencies five = new SimulatedLatencies(5);
         five.roundTripMillis = (from, to) -> (from < 2) == (to < 2) ? 1 : 150;
@@ -66,7 +66,7 @@ class SlowLeaderRuleTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void leader_whenAllBecomeSlowAtOnce_stays() {
         Random random = new Random(1);
         cluster.roundTripMillis = (from, to) -> 150 + random.nextInt(300);
@@ -126,7 +126,7 @@ class SlowLeaderRuleTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void leader_behindALossyLink_handsOverUnlessAllLosePackets() {
         Random random = new Random(1);
         for (int percent : List.of(30, 15, 8, 4)) {

@@ -79,7 +79,7 @@ class GuardedLogStorageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"append", "cut tail", "cut tail to a lower term", "cut head", "install", "reset"})
-    @Tag("slow")
+    @Tag("full")
     void oneFile_lostOrRolledBackAfterAChange_neverYieldsAnotherLastEntry(String change) throws Exception {
         append(1, 10);
         log.appendEntries(LongStream.rangeClosed(11, 30)

@@ -207,7 +207,7 @@ class LogFormatMigrationTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void lag_ofFewButLargeEntries_endsAtItsBytes() throws Exception {
         lag = 10_000;
         kill();

@@ -64,7 +64,7 @@ class SegmentLogTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void randomChanges_withRestartsThatBringDeletedFilesBack_matchAModel() throws IOException {
         Random random = new Random(1);
         NavigableMap<Long, LogEntry> model = new TreeMap<>();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One real member between two that only pretend: a vote must be on disk before anybody hears of it. */
-@Tag("cluster")
+@Tag("full")
 class ElectionCrashTest {
     private static final long CLUSTER = 0xe1ec;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

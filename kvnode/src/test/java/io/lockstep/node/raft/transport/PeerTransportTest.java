@@ -60,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("timing")
+@Tag("full")
 class PeerTransportTest {
     private static final int MAX_FRAME_BYTES = (2 << 20) + RaftLimits.DEFAULTS.maxEntryBytes();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("timing")
+@Tag("full")
 class SlowHandshakeTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final Executor THREADS =

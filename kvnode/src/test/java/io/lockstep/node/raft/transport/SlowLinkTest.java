@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Member 1 reaches member 2 through a relay that can slow or stop a connection. */
-@Tag("timing")
+@Tag("full")
 class SlowLinkTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** The timeout of requests and of a silent connection. */

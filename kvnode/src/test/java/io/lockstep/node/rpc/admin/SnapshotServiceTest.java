@@ -63,7 +63,7 @@ class SnapshotServiceTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void backup_readByAClientThatTakesOnePieceAtATime_continuesToItsEnd() throws Exception {
         ExecutorService readPool = Executors.newSingleThreadExecutor();
         try {

@@ -69,7 +69,7 @@ class JwtKeysTest {
     /** "openssl genrsa -traditional" and "openssl rsa -RSAPublicKey_out", on Windows. */
     @ParameterizedTest
     @ValueSource(strings = {"RS256", "RS384", "RS512", "PS256", "PS384", "PS512"})
-    @Tag("slow")
+    @Tag("full")
     void rsaKeys_ofPkcs1WithLineEndsOfWindows_areTaken(String method) throws Exception {
         byte[] inner = PrivateKeyInfo.getInstance(rsa.getPrivate().getEncoded())
                 .parsePrivateKey()
@@ -111,7 +111,7 @@ class JwtKeysTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void keysOfTwoPairs_areRefused() throws Exception {
         refused("RS256", x509(pair("RSA", 2048)), pkcs8(rsa)).contains("x509\" is not the public key of priv-key");
         refused("ES256", x509(pair("EC", 256)), pkcs8(pair("EC", 256))).contains("is not the public key of priv-key");

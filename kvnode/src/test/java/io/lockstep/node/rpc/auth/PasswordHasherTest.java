@@ -56,7 +56,7 @@ class PasswordHasherTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void logIns_thatWaitLong_areACrowdOnlyWithTheRightPassword() {
         int costOfALongWait = 14;
         AdmissionControl admission = TestAdmission.control();

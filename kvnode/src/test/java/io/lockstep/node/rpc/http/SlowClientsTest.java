@@ -45,7 +45,7 @@ class SlowClientsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void unfinishedBodies_moreThanThereIsMemoryFor_endTheOldest() throws Exception {
         port = new TestPort(TestPort.LIMITS, LIMITS);
         String half = "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 500000\r\n\r\n" + "a".repeat(PIECE);
@@ -61,7 +61,7 @@ class SlowClientsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void unfinishedBodies_thatComeAllAtOnce_areEndedAsWell() throws Exception {
         port = new TestPort(TestPort.LIMITS, LIMITS);
         String half = "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 500000\r\n\r\n" + "a".repeat(PIECE);
@@ -131,7 +131,7 @@ class SlowClientsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void answersNeverRead_moreThanThereIsMemoryFor_endTheOldest() throws Exception {
         port = new TestPort(TestPort.LIMITS, LIMITS);
         String value = Base64.getEncoder().encodeToString(new byte[400_000]);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Streams over the JSON gateway, byte for byte where etcd's answers are known. */
-@Tag("timing")
+@Tag("full")
 class StreamsOverHttpTest {
     private final EchoStream echo = new EchoStream();
     private TestPort port;

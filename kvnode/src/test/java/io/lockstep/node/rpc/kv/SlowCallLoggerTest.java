@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-@Tag("cluster")
+@Tag("full")
 final class SlowCallLoggerTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(SlowCallLogger.class);
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any frames follow the preface of HTTP/2, where {@link UnaryFastPath} sees them first; {@link FuzzedPort} says what must hold. */
-@Tag("cluster")
+@Tag("full")
 public final class DirectCallsFuzzTest {
     private static final String OPENING = SniffingTest.PREFACE + "\0\0\0\4\0\0\0\0\0";
     private static final String SETTINGS_ACKNOWLEDGED = "\0\0\0\4\1\0\0\0\0";

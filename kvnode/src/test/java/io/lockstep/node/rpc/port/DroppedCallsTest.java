@@ -126,7 +126,7 @@ class DroppedCallsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("timing")
+    @Tag("full")
     void finiteStream_whenThePortCloses_getsTheTimeToFinish(boolean isList) throws Exception {
         try (TestPort port = isList ? portWithALargeValue() : portWithLongSnapshots();
                 RawHttp2 client = clientThatReadsLittle(port)) {
@@ -151,7 +151,7 @@ class DroppedCallsTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void jsonCall_whenThePortCloses_getsItsAnswer_whileAnIdleConnectionEnds() throws Exception {
         try (TestPort port = new TestPort();
                 Socket busy = port.connect();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One connection to a member that allows any number of streams, as etcd does. */
-@Tag("slow")
+@Tag("full")
 class GrowingStreamLimitTest {
     private static final int CALLS = GrowingStreamLimit.FIRST + 100;
     private static final RpcLimits LIMITS = new RpcLimits(

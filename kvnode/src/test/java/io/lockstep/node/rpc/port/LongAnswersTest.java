@@ -182,7 +182,7 @@ class LongAnswersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void rangeAsJson_isAnsweredInChunksAndTheConnectionContinues() throws Exception {
         start(10, Duration.ofSeconds(60));
         String path = "/v3/kv/range";
@@ -212,7 +212,7 @@ class LongAnswersTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void httpClient_thatTakesNothing_isGivenUp() throws Exception {
         start(10, Duration.ofSeconds(1));
         try (Socket socket = slowHttp("HTTP/1.1", "HTTP/1.1 200 OK")) {
@@ -250,7 +250,7 @@ class LongAnswersTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void client_thatTakesNothing_holdsLittleMemoryAndIsGivenUp() throws Exception {
         start(10, Duration.ofSeconds(1));
         CompletableFuture<Status> end = new CompletableFuture<>();
@@ -270,7 +270,7 @@ class LongAnswersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void stalledClient_thatFillsTheDisk_makesSpaceForAnother() throws Exception {
         start(10, Duration.ofHours(1));
         try (Socket unused = slowHttp("HTTP/1.1", "HTTP/1.1 200 OK")) {

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the port does with more than it can serve, stage by stage. */
-@Tag("timing")
+@Tag("full")
 class OverloadTest {
     private static final PutRequest PUT = putRequest("k");
     private static final RangeRequest GET = RangeRequest.newBuilder()

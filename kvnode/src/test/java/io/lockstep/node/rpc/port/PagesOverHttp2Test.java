@@ -80,7 +80,7 @@ class PagesOverHttp2Test {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void proxy_thatOffersBothProtocols_getsHttp2ForGrpcAndTheGateway(@TempDir Path folder) throws Exception {
         TestCa ca = new TestCa("ca");
         ClientTls tls = new ClientTls(folder.resolve("crt"), folder.resolve("key"), Optional.empty());
@@ -139,7 +139,7 @@ class PagesOverHttp2Test {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void stream_whoseClientReadsLate_losesNothing() throws Exception {
         int objects = 8_000;
         try (TestPort port = new TestPort(LIMITS, new EchoStream().table());
@@ -184,7 +184,7 @@ class PagesOverHttp2Test {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void streams_beyondTheLimitOfAllConnections_areRefusedUntilOneEnds() throws Exception {
         Http2Headers version = request("GET", "/version");
         try (TestPort port = new TestPort(LIMITS, within(Duration.ofHours(1)));

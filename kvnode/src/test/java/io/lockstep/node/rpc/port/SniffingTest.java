@@ -119,7 +119,7 @@ class SniffingTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void http2_afterTheFirstBytes_mayBeSilent() throws Exception {
         try (TestPort strict = portThatAwaitsFirstBytesFor(SHORT);
                 Socket socket = strict.connect()) {

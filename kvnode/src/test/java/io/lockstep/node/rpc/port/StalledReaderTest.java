@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A modest client next to clients that read none of their answers. */
-@Tag("timing")
+@Tag("full")
 class StalledReaderTest {
     private static final int KEYS = 20;
     private static final int VALUE_BYTES = 40_000;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
+@Tag("full")
 @EnabledOnOs(OS.LINUX)
 class TlsConnectionInitializerTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

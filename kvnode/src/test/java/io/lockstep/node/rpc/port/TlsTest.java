@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS of the client port, on real sockets. */
-@Tag("timing")
+@Tag("full")
 @Tag("tls")
 class TlsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

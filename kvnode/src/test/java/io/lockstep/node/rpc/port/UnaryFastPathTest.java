@@ -160,7 +160,7 @@ class UnaryFastPathTest {
 
     /** The answer to the ping proves that the headers were read alone. A slow machine may need several attempts. */
     @Test
-    @Tag("timing")
+    @Tag("full")
     void request_thatArrivesAfterItsHeaders_isStillDirect() {
         await().untilAsserted(() -> {
             try (RawHttp2 client = connect()) {
@@ -180,7 +180,7 @@ class UnaryFastPathTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void crowdOfCalls_aheadOfAPingsAnswer_isRefused_andThenDisconnected() throws Exception {
         Http2Headers headers = RawHttp2.headersOf(PUT).set("grpc-timeout", "1S");
         String tooMany = Integer.toString(
@@ -324,7 +324,7 @@ class UnaryFastPathTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void timeout_ofTheClient_limitsTheCall() throws Exception {
         try (RawHttp2 client = connect()) {
             client.headers(1, RawHttp2.headersOf(PUT).add("grpc-timeout", "300m"))

@@ -78,7 +78,7 @@ class UnreadStreamTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void backup_thatIsRead_isWhole() {
         Pieces pieces = new Pieces(100);
         node.backup = pieces;
@@ -95,7 +95,7 @@ class UnreadStreamTest {
     }
 
     @Test
-    @Tag("timing")
+    @Tag("full")
     void watch_thatNobodyReads_isGivenUpAndOthersGoOn() {
         Reader<WatchRequest, WatchResponse> idle = watch();
         idle.call.request(1);

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The memory of watches and their events, on real connections. */
-@Tag("timing")
+@Tag("full")
 class WatchMemoryTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final String JSON_WATCH = "{\"create_request\":{\"key\":\"aw==\"}}";

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any bytes follow the handshake of a WebSocket for watches; {@link FuzzedPort} says what must hold. */
-@Tag("cluster")
+@Tag("full")
 public final class WebSocketFuzzTest {
     private static final String HANDSHAKE =
             "GET /v3/watch HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"

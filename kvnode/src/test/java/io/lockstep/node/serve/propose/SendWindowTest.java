@@ -134,7 +134,7 @@ class SendWindowTest {
 
     @ParameterizedTest
     @ValueSource(ints = {10, 150, 300})
-    @Tag("slow")
+    @Tag("full")
     void opensFrom_slowLog_holdsWhatComesBackInARound(int roundTripMillis) {
         log.roundTripMillis = roundTripMillis;
         log.bytesPerSecond = 1_250_000;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("timing")
+@Tag("full")
 class WriteAdmissionTest {
     private static final int LIMIT = AdaptivePendingLimit.MIN;
     private static final byte[] SMALL = new byte[100];

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a cluster in which one member's disk holds a different value than was written. */
-@Tag("cluster")
+@Tag("full")
 class CorruptMemberTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CORRUPT = "DATA_LOSS: etcdserver: corrupt cluster";

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an exhausted quota and a full disk on real nodes. */
-@Tag("cluster")
+@Tag("full")
 class QuotaTest {
     private static final String NO_SPACE = "RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -67,13 +67,13 @@ class KeyspacePaginatorTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void numbersInFolders_areCountedAFewTimes() {
         requireFewCounted(i -> "/app/" + i % 10 + "/item/" + i);
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void manyFoldersOfOneKindAndFewOfOthers_areCountedAFewTimes() {
         Random random = new Random(1);
         requireFewCounted(i -> "/registry/" + (i % 9 == 0 ? "leases" : i % 5 == 0 ? "pods" : "events") + "/ns"

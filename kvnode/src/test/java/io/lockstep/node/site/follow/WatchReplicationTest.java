@@ -22,7 +22,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
 @Tag("full")
 class WatchReplicationTest {
     private final BusySite site = new BusySite();

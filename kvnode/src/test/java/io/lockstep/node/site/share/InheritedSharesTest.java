@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Site a shares a prefix with b, and has a standby. Nobody runs a command about the prefix after the set-up. */
-@Tag("cluster")
 @Tag("full")
 class InheritedSharesTest {
     private final EmbeddedCluster first = EmbeddedCluster.start(1);

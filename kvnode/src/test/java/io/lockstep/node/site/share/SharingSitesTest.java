@@ -48,7 +48,6 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sites of one member each, which share a prefix of their own in each test. */
-@Tag("cluster")
 @Tag("full")
 class SharingSitesTest {
     private static List<EmbeddedCluster> clusters;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("cluster")
+@Tag("full")
 class SourceClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -93,7 +93,6 @@ class SourceClientTest {
     }
 
     @Test
-    @Tag("timing")
     void download_overAThinLink_timesOutOnSilenceAndNotOnItsDuration() throws Exception {
         ByteString key = ByteString.copyFromUtf8("large");
         ByteString value = ByteString.copyFrom(new byte[1_000_000]);

@@ -147,7 +147,7 @@ class EtcdReplayDivergenceCheckTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void lease_beyondOurLimits_endsInTheLog() {
         state.grant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build());
         KeyValue.Builder large = KeyValue.newBuilder()

@@ -119,7 +119,7 @@ class SharedPagesTest extends SharingSites {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void page_deletesLargeValues_isMergedInParts() {
         for (int i = 0; i < 20; i++) {
             a.put("c/" + i, "v".repeat(1 << 20));

@@ -257,7 +257,7 @@ class SharedWritesTest extends SharingSites {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void row_ofTheLargestValues_stillFitsAPage() {
         int largest = (4 << 20) - "c/k".length();
         assertThat(a.refusal(StateHarness.put("c/k", "v".repeat(largest + 1)))).endsWith("split the value");

@@ -71,7 +71,7 @@ class SpilledCommandsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 20_000})
-    @Tag("slow")
+    @Tag("full")
     void randomCommands_inPieces_haveTheSameResultsAndRows(int pieceBytes) throws IOException {
         try (StateHarness small = open("small", pieceBytes);
                 StateHarness large = open("large", Long.MAX_VALUE)) {

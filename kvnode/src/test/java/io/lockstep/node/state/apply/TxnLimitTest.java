@@ -67,7 +67,7 @@ class TxnLimitTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void comparisons_ofMoreKeysThanAllowed_areRefusedAndNothingIsWritten() {
         try (StateHarness node = withKeys()) {
             CommandResult allowed = node.run(StateHarness.txn(comparing(WALKS_OF_A_MILLION)));
@@ -85,7 +85,7 @@ class TxnLimitTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void comparisons_ofMoreBytesThanAllowed_areRefused() {
         try (StateHarness node = new StateHarness(temp.resolve("state"))) {
             int valueBytes = 8 << 20;
@@ -101,7 +101,7 @@ class TxnLimitTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void ranges_thatTakeTooLong_areNotAnsweredAndTheWritesStand() {
         try (StateHarness node = withKeys()) {
             node.nanosALook = Duration.ofMillis(90).toNanos();
@@ -119,7 +119,7 @@ class TxnLimitTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void ranges_thatTakeTooLong_afterNoChange_failDefinitely() {
         try (StateHarness node = withKeys()) {
             node.nanosALook = Duration.ofMillis(90).toNanos();
@@ -153,7 +153,7 @@ class TxnLimitTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void ranges_thatTakeTooMuchMemory_areNotAnsweredAndLaterOnesAre() {
         try (StateHarness node = new StateHarness(temp.resolve("state"))) {
             int valueBytes = 8 << 20;

@@ -63,7 +63,7 @@ class LargeValuesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void randomChanges_readTheSameAsWithoutStubs_andLeaveNoValueBehind(@TempDir Path other) {
         try (WrittenStore inline = new WrittenStore(other)) {
             for (int seed = 1; seed <= 400; seed++) {

@@ -107,7 +107,7 @@ class RangeCountIndexTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void count_afterAnyChanges_isThatOfTheKeys_alsoWhenReadAgain() {
         for (int round = 0; round < 300; round++) {
             boolean grows = round / 50 % 2 == 0;

@@ -119,7 +119,7 @@ final class RevisionAtTimeSearchTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 3 * ClockRegressionIndex.MAX_REGRESSIONS})
-    @Tag("slow")
+    @Tag("full")
     void anyStamps_giveWhatReadingEachWould_alsoIfTheFallsAreTooManyToList(int count) {
         Random random = new Random(count);
         long[] stamps = LongStream.range(0, count)

@@ -92,7 +92,7 @@ class SpilledResponseTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void range_ofEveryOrderLimitAndRevision_isWrittenAsItIsHeld() throws Exception {
         for (SortTarget target : SortTarget.values()) {
             for (SortOrder order : SortOrder.values()) {

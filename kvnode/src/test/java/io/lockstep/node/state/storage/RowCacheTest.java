@@ -99,7 +99,7 @@ final class RowCacheTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void randomRows_ofAllSizes_areNeverWrong() {
         Random random = new Random(1);
         for (int maxBytes : new int[] {SOME_ROWS, 1 << 20}) {

@@ -84,7 +84,7 @@ final class TombstoneRangesTest {
 
     /** Deletes and refills random ranges, and scans old snapshots as well as the newest state. */
     @Test
-    @Tag("slow")
+    @Tag("full")
     void walk_ofAnySnapshot_afterAnyHistory_hasAllKeys_andNoOthers() {
         SplittableRandom random = new SplittableRandom(1);
         List<Moment> moments = new ArrayList<>();
@@ -150,7 +150,7 @@ final class TombstoneRangesTest {
 
     /** Simulates an endless queue that runs empty again and again. */
     @Test
-    @Tag("slow")
+    @Tag("full")
     void queue_thatIsMostlyEmpty_staysOneRange() {
         for (int number = 0; number < MANY * 4; number++) {
             put(number, number + 1);

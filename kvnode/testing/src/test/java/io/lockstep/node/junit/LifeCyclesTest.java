@@ -34,7 +34,7 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Crosses the ways to ask for a cluster with JUnit's life cycles and places of injection. All cases run in parallel mode. */
-@Tag("cluster")
+@Tag("full")
 @Timeout(300)
 class LifeCyclesTest {
     /** How many tests are using each cluster. */

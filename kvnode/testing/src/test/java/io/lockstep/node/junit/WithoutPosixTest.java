@@ -23,7 +23,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
 /** Runs a test of three nodes in a JVM that has neither POSIX permissions, nor /proc, nor epoll. */
-@Tag("cluster")
+@Tag("full")
 final class WithoutPosixTest {
     @Test
     void threeNodes_surviveAKill_andLeaveNoFileMapped(@TempDir Path folder) throws Exception {

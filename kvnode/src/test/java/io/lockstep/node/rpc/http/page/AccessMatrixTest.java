@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * Who may call what. Each caller tries each method and page of a real node on each transport. Those who get through must be
  * the ones that security.md names, and the security log must account for all others.
  */
-@Tag("cluster")
+@Tag("full")
 final class AccessMatrixTest {
     private static final List<String> CALLERS =
             List.of("nobody", "other", "reader", "auditor", "writer", "owner", "root");
