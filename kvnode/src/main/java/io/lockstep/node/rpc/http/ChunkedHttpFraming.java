@@ -12,15 +12,34 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.util.function.BooleanSupplier;
 
-/** Sends a stream as the chunked body of one HTTP response. */
-record ChunkedHttpFraming(HttpHeaders headers, boolean takesChunks) implements StreamFraming {
-    static ChunkedHttpFraming of(HttpRequest request) {
-        return new ChunkedHttpFraming(
-                request.headers(), !request.protocolVersion().equals(HttpVersion.HTTP_1_0));
+/** Sends a stream as the chunked body of one HTTP response. Runs on the connection's event loop. */
+final class ChunkedHttpFraming implements StreamFraming {
+    private final HttpHeaders headers;
+    private final boolean takesChunks;
+    private final BooleanSupplier isBodyComplete;
+    private boolean isEarlyRefusal;
+
+    /** @param isBodyComplete whether the request's body has been read to its end */
+    ChunkedHttpFraming(HttpRequest request, BooleanSupplier isBodyComplete) {
+        this.headers = request.headers();
+        this.takesChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        this.isBodyComplete = isBodyComplete;
+    }
+
+    @Override
+    public HttpHeaders headers() {
+        return headers;
+    }
+
+    /** Whether the stream was refused before its body was complete. The caller must then close the connection. */
+    boolean isEarlyRefusal() {
+        return isEarlyRefusal;
     }
 
     @Override
@@ -31,10 +50,15 @@ record ChunkedHttpFraming(HttpHeaders headers, boolean takesChunks) implements S
             head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
             head.headers().set("grpc-metadata-content-type", "application/grpc");
         }
-        if (takesChunks) {
-            HttpUtil.setTransferEncodingChunked(head, true);
-        } else {
+        HttpUtil.setTransferEncodingChunked(head, takesChunks);
+        isEarlyRefusal = !status.equals(HttpResponseStatus.OK) && !isBodyComplete.getAsBoolean();
+        if (isEarlyRefusal || !takesChunks) {
             head.headers().set(HttpHeaderNames.CONNECTION, "close");
+        }
+        if (isEarlyRefusal && ctx.channel().isActive()) {
+            // That handler would close at once, and a client that is still sending would get a reset instead of the
+            // response.
+            ctx.pipeline().remove(HttpServerKeepAliveHandler.class);
         }
         ctx.writeAndFlush(head);
     }

@@ -221,6 +221,9 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         allowOrigins(head.headers());
         response.headers().forEach(head.headers()::set);
         HttpUtil.setTransferEncodingChunked(head, takesChunks);
+        if (isClosing) {
+            HttpUtil.setKeepAlive(head, false);
+        }
         return head;
     }
 

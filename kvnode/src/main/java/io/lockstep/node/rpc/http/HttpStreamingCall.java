@@ -41,6 +41,7 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
     private int requestsInHand;
     private int requests;
     private boolean bodyComplete;
+    private boolean bodyFailed;
     private boolean halfClosed;
     private boolean over;
 
@@ -74,6 +75,7 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
         if (over || content.decoderResult().isFailure()) {
             content.release();
             if (!over) {
+                bodyFailed = true;
                 close(ErrorMapping.unreadable("the body can't be read"));
             }
             return;
@@ -91,6 +93,11 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
     /** Whether the whole request was read, so that another may follow it on this connection. */
     boolean isBodyComplete() {
         return bodyComplete;
+    }
+
+    /** Whether the body was malformed or late, so that it is useless to wait for its end. */
+    boolean hasBodyFailed() {
+        return bodyFailed;
     }
 
     private void handOn() {
@@ -195,6 +202,7 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
 
     /** Ends the stream because an object of the body did not arrive completely in time. */
     void late() {
+        bodyFailed = true;
         close(ErrorMapping.of(KvError.TIMEOUT));
     }
 

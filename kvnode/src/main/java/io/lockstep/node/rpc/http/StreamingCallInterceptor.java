@@ -31,6 +31,9 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
 
     private @Nullable HttpStreamingCall<?, ?> current;
 
+    /** Whether a stream has ended before its request's body, whose rest is now discarded. */
+    private boolean isDiscarding;
+
     private @Nullable HttpRequest toUpgrade;
 
     StreamingCallInterceptor(
@@ -50,6 +53,10 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (isDiscarding && message instanceof HttpContent content) {
+            discard(ctx, content);
+            return;
+        }
         StreamingJsonGateway<?, ?> gateway = message instanceof HttpRequest request ? gateway(request) : null;
         if (gateway != null && WebSocketStream.isAsked((HttpRequest) message)) {
             toUpgrade = (HttpRequest) message;
@@ -94,18 +101,12 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
         if (HttpUtil.is100ContinueExpected(request)) {
             ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
+        ChunkedHttpFraming framing = new ChunkedHttpFraming(request, () -> current != null && current.isBodyComplete());
         current = new HttpStreamingCall<>(
-                gateway,
-                ctx,
-                timeouts,
-                ChunkedHttpFraming.of(request),
-                maxObjectBytes,
-                pool,
-                this::readOrWait,
-                this::answered);
+                gateway, ctx, timeouts, framing, maxObjectBytes, pool, this::readOrWait, () -> answered(ctx, framing));
     }
 
-    private void answered() {
+    private void answered(ChannelHandlerContext ctx, ChunkedHttpFraming framing) {
         HttpStreamingCall<?, ?> done = current;
         if (done == null) {
             return;
@@ -114,9 +115,23 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
         done.end();
         if (done.isBodyComplete()) {
             requests.next();
-        } else {
-            // Close the connection: the body was not read to its end, so the start of the next request can't be found.
+        } else if (framing.isEarlyRefusal() || done.hasBodyFailed()) {
             requests.end(null);
+        } else {
+            // The response has not announced a close, so the client may send another request after this body.
+            isDiscarding = true;
+            timeouts.receiving(ctx, 0);
+            requests.want(true);
+        }
+    }
+
+    private void discard(ChannelHandlerContext ctx, HttpContent content) {
+        content.release();
+        if (content.decoderResult().isFailure()) {
+            requests.end(null);
+        } else if (content instanceof LastHttpContent) {
+            isDiscarding = false;
+            ctx.executor().execute(requests::next); // the decoder is the caller, and can't be entered again
         }
     }
 
@@ -125,7 +140,9 @@ final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
     }
 
     private void tellLate() {
-        if (current == null) {
+        if (isDiscarding) {
+            requests.end(null);
+        } else if (current == null) {
             requestHandler.refuseLate();
         } else {
             current.late();

@@ -15,6 +15,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits of an HTTP/1 connection, and its life. */
@@ -61,6 +62,17 @@ class HttpServerHandlersTest {
         assertThat(talk(stream + "{\"create_request\":{\"key\":\"aw==\"}}{\"create_"))
                 .as("one behind others")
                 .contains("\"created\":true");
+    }
+
+    @Test
+    @Tag("full")
+    void bodyOfAnEndedStream_neverComplete_isCutOffWithoutASecondResponse() throws IOException {
+        String watch = "{\"create_request\":{\"key\":\"aw==\"}}";
+
+        assertThat(talk("POST /v3/watch HTTP/1.1\r\nHost: x\r\nGrpc-Timeout: 2S\r\nContent-Length: 1000\r\n\r\n"
+                        + watch))
+                .contains("\"created\":true", "deadline exceeded")
+                .containsOnlyOnce("HTTP/1.1");
     }
 
     @Test

@@ -110,9 +110,8 @@ class StreamsOverHttpTest {
     @Test
     void metadataInHeaders_isLookedAt() throws Exception {
         port.node.leader = 0;
-        // These requests have no body. If a body arrived after the refusal, the server would close the connection.
         Awaitility.await()
-                .until(() -> port.send("POST", "/v3/lease/keepalive", "", "Grpc-Metadata-hasleader", "true")
+                .until(() -> port.send("POST", "/v3/lease/keepalive", "{}", "Grpc-Metadata-hasleader", "true")
                                 .statusCode()
                         == 503);
 
@@ -120,6 +119,43 @@ class StreamsOverHttpTest {
 
         assertThat(answer.statusCode()).isEqualTo(503);
         assertThat(answer.body()).isEqualTo(error(14, "etcdserver: no leader"));
+    }
+
+    @Test
+    void stream_refusedBeforeItsBody_announcesThatTheConnectionCloses() throws IOException {
+        port.node.leader = 0;
+        Awaitility.await()
+                .until(() -> port.send("POST", "/v3/lease/keepalive", "{}", "Grpc-Metadata-hasleader", "true")
+                                .statusCode()
+                        == 503);
+        try (Socket socket = port.connect()) {
+            write(
+                    socket,
+                    "POST /v3/lease/keepalive HTTP/1.1\r\nContent-Length: 2\r\nGrpc-Metadata-hasleader: true\r\n\r\n");
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                    .startsWith("HTTP/1.1 503")
+                    .contains("\r\nconnection: close\r\n", error(14, "etcdserver: no leader"))
+                    .endsWith("\r\n0\r\n\r\n");
+        }
+    }
+
+    @Test
+    void stream_failingAfterItsFirstResponseAndBeforeItsBodyEnds_keepsTheConnection() throws IOException {
+        try (Socket socket = port.connect()) {
+            write(socket, "POST /v3/lease/keepalive HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n");
+            chunk(socket, "{\"ID\":\"7\"}");
+            assertThat(readUntil(socket, "\"7\"}}\n")).doesNotContain("connection: close");
+            chunk(socket, "{\"ID\":\"13\"}");
+            readUntil(socket, "\r\n0\r\n\r\n");
+
+            chunk(socket, "{\"ID\":\"8\"}");
+            write(socket, "0\r\n\r\nGET /version HTTP/1.1\r\n\r\n");
+
+            assertThat(readUntil(socket, "etcdserver"))
+                    .startsWith("HTTP/1.1 200 OK")
+                    .doesNotContain("result");
+        }
     }
 
     @Test
