@@ -24,9 +24,9 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;
 import io.lockstep.node.config.Upkeep;
+import io.lockstep.proto.host.PortProbe;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -54,14 +54,14 @@ class KvNodeTest {
         return new HostPort("127.0.0.1", port, false);
     }
 
-    /** By IPv6, but on machines that have none. */
-    private static HostPort localByIpv6() throws IOException {
-        byte[] loopback = new byte[16];
-        loopback[15] = 1;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByAddress(loopback))) {
-            return new HostPort("::1", socket.getLocalPort(), false);
+    /** Returns a claimed port on the IPv6 loopback address, or on IPv4's if the machine has none. */
+    private static HostPort localByIpv6() {
+        int port = TestPortAllocator.take();
+        try {
+            PortProbe.requireFree(new InetSocketAddress("::1", port));
+            return new HostPort("::1", port, false);
         } catch (IOException noIpv6) {
-            return local(TestPortAllocator.take());
+            return local(port);
         }
     }
 

@@ -2,10 +2,9 @@ package io.lockstep.cli.local;
 
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.proto.host.PortProbe;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,10 +41,8 @@ public final class FreePorts {
     }
 
     static boolean isFree(int port) {
-        try (ServerSocket probe = new ServerSocket()) {
-            // Binds as a server does, so that a port in TIME_WAIT counts as free.
-            probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port));
+        try {
+            PortProbe.requireFree(new InetSocketAddress("127.0.0.1", port));
             return true;
         } catch (IOException taken) {
             return false;

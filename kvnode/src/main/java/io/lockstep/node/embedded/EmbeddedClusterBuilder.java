@@ -1,5 +1,6 @@
 package io.lockstep.node.embedded;
 
+import com.google.common.base.Throwables;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.config.NodeConfig;
@@ -8,12 +9,14 @@ import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.config.Upkeep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of an {@link EmbeddedCluster}. Not thread safe. */
@@ -21,6 +24,9 @@ public final class EmbeddedClusterBuilder {
     private static final int MAX_NODES = 5;
 
     /** How often the start is tried, since another process may bind a free port before the node does. */
+    /** How Netty's native transport and JRaft's registry report a port in use. The system's own text may be translated. */
+    private static final Pattern PORT_TAKEN = Pattern.compile("bind\\(\\.\\.\\) failed|already used in this process");
+
     private static final int TRIES = 3;
 
     private final int nodes;
@@ -145,8 +151,9 @@ public final class EmbeddedClusterBuilder {
     }
 
     private static boolean isPortTaken(RuntimeException failure) {
-        String message = String.valueOf(failure.getMessage());
-        return message.contains("Address already in use") || message.contains("already used in this process");
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof BindException
+                        || PORT_TAKEN.matcher(cause.toString()).find());
     }
 
     private List<RestartableNode> members(Path place, StoredClusterPorts storedPorts) {

@@ -1,2 +1,2 @@
-/** Opens gRPC channels to any host name. The server and the client both use it, on any thread. */
+/** Opens gRPC channels to any host name, and probes ports. The server and the client both use it, on any thread. */
 package io.lockstep.proto.host;

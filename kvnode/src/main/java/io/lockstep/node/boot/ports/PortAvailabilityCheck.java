@@ -3,13 +3,13 @@ package io.lockstep.node.boot.ports;
 import io.lockstep.node.boot.ports.ListenAddresses.Listener;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.proto.file.PosixFiles;
-import java.io.Closeable;
+import io.lockstep.proto.host.PortProbe;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -18,7 +18,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -36,33 +35,29 @@ public final class PortAvailabilityCheck {
      * @throws IOException with a one-line message that names the address, the reason, and what to do
      */
     public static void require(NodeConfig config) throws IOException {
-        List<Closeable> held = new ArrayList<>(); // keep all bound, to detect two settings that name one port
         List<Listener> listeners = new ListenAddresses(config).all();
-        try {
-            for (Listener listener : listeners) {
-                try {
-                    requireOwnAddress(listener, listeners.subList(0, held.size()));
-                    held.add(
-                            listener.address() instanceof UnixDomainSocketAddress unix
-                                    ? bind(unix)
-                                    : bind(listener.resolved()));
-                } catch (IOException e) {
-                    throw new IOException(
-                            "can't listen for " + listener.whom() + " on "
-                                    + listener.url().authority() + ": " + e.getMessage(),
-                            e);
+        for (int i = 0; i < listeners.size(); i++) {
+            Listener listener = listeners.get(i);
+            try {
+                requireOwnAddress(listener, listeners.subList(0, i));
+                if (listener.address() instanceof UnixDomainSocketAddress unix) {
+                    requireFree(unix);
+                } else {
+                    requireFree(listener.resolved());
                 }
-            }
-        } finally {
-            for (Closeable socket : held) {
-                socket.close();
+            } catch (IOException e) {
+                throw new IOException(
+                        "can't listen for " + listener.whom() + " on "
+                                + listener.url().authority() + ": " + e.getMessage(),
+                        e);
             }
         }
     }
 
     private static void requireOwnAddress(Listener listener, List<Listener> earlier) throws IOException {
         for (Listener other : earlier) {
-            if (listener.url().port() != 0 && overlap(other.address(), listener.address())) {
+            if ((listener.url().isUnixSocket() || listener.url().port() != 0)
+                    && overlap(other.address(), listener.address())) {
                 throw new IOException("--" + other.setting() + " already uses this address, as " + other.url()
                         + "; give each URL an address of its own");
             }
@@ -78,19 +73,16 @@ public final class PortAvailabilityCheck {
                                 || other.getAddress().isAnyLocalAddress()));
     }
 
-    private static Closeable bind(InetSocketAddress address) throws IOException {
-        ServerSocket socket = new ServerSocket();
+    private static void requireFree(InetSocketAddress address) throws IOException {
         try {
-            socket.bind(address);
-            return socket;
+            PortProbe.requireFree(address);
         } catch (IOException e) {
-            socket.close();
             throw new IOException(why(address, e), e);
         }
     }
 
-    /** Binds a Unix socket. An existing file is deleted first only if it is a socket on which nobody listens. */
-    private static Closeable bind(UnixDomainSocketAddress address) throws IOException {
+    /** An existing file is deleted only if it is a socket on which nobody listens. */
+    private static void requireFree(UnixDomainSocketAddress address) throws IOException {
         Path file = address.getPath();
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             requireAbandoned(address);
@@ -103,7 +95,7 @@ public final class PortAvailabilityCheck {
                     e.getMessage() + "; give a path of at most 100 bytes, in a directory that this user may write to",
                     e);
         }
-        return () -> Files.delete(file);
+        Files.delete(file);
     }
 
     private static void requireAbandoned(UnixDomainSocketAddress address) throws IOException {
@@ -129,7 +121,8 @@ public final class PortAvailabilityCheck {
         if (address.getPort() < LOWEST_FOR_EVERYBODY && !message.contains("in use")) {
             return message + "; ports below 1024 need root or CAP_NET_BIND_SERVICE, so choose a higher one";
         }
-        return message.contains("in use")
+        // The system translates the message into the user's language.
+        return e instanceof BindException
                 ? "another program has the port (\"ss -ltnp\" shows which); stop it, or choose another port"
                 : message;
     }

@@ -1,10 +1,11 @@
 package io.lockstep.node.boot.ports;
 
+import io.lockstep.proto.host.PortProbe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -46,7 +47,7 @@ public final class TestPortAllocator {
         }
         try {
             CLAIMS.put(port, new DatagramSocket(port, InetAddress.getLoopbackAddress()));
-            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            PortProbe.requireFree(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         } catch (IOException taken) {
             release(port);
             return false;
