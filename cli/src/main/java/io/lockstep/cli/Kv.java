@@ -15,6 +15,7 @@ import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.HelpSections;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
@@ -45,6 +46,8 @@ public final class Kv {
     Kv() {}
 
     public static void main(String[] arguments) {
+        // All output is English, and programs read some of it, so numbers don't follow the user's locale.
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         TerminalDetector.prepare();
         int exitCode = run(RawArgumentBytes.ofArguments(arguments), Console.ofProcess());
         if (System.out.checkError() && exitCode == CommandFailed.DONE) {

@@ -1,10 +1,12 @@
 package io.lockstep.cli.command;
 
+import com.google.common.base.Throwables;
 import io.grpc.Status;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.UnknownOutcome;
 import io.lockstep.client.internal.call.TlsProblem;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Optional;
 
@@ -120,6 +122,11 @@ public final class ErrorExplainer {
         return text.startsWith("etcdserver: ") || text.startsWith("lockstep: ");
     }
 
+    /** Looks at the cause's type, because the system translates its message. A timeout is a subclass. */
+    public static boolean isConnectionRefused(ClientException failed) {
+        return Throwables.getRootCause(failed).getClass() == ConnectException.class;
+    }
+
     private static boolean isWithoutQuorum(String text) {
         return text.equals(NO_LEADER) || text.startsWith("etcdserver: request timed out");
     }
@@ -146,7 +153,7 @@ public final class ErrorExplainer {
 
     private static String advice(ClientException failed, boolean loggedIn) {
         String text = text(failed);
-        if (text.contains("Connection refused")) {
+        if (isConnectionRefused(failed)) {
             return failed.made().unreachable().size() < failed.made().endpoints()
                     ? "nothing was sent: see \"kv endpoint status\" for the others"
                     : "nothing was sent: " + START_A_CLUSTER;

@@ -100,7 +100,7 @@ final class StatusPoller implements AutoCloseable {
             metrics = null;
             return polled.failed(
                     contact(failed),
-                    failed.reason().contains("Connection refused")
+                    ErrorExplainer.isConnectionRefused(failed)
                             ? "connection refused"
                             : ErrorExplainer.failure(failed, true));
         }
