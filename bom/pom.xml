@@ -25,19 +25,20 @@
   </developers>
 
   <properties>
-    <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <netty.version>4.2.22.Final</netty.version>
     <jraft.version>1.4.1</jraft.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.1</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <yaml.version>3.2</yaml.version>
     <prometheus.version>1.10.0</prometheus.version>
     <asm.version>9.11.1</asm.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- Later releases of the linter need Java 21. -->
     <errorprone.version>2.42.0</errorprone.version>
   </properties>
 
@@ -257,7 +258,7 @@
       <dependency>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>animal-sniffer-annotations</artifactId>
-        <version>1.29.1</version>
+        <version>1.30.0</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
