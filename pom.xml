@@ -40,30 +40,31 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The newest generator on Maven Central; its code runs with every later grpc. -->
+    <!-- Its code runs with every later gRPC, so it matches the oldest one that the client supports. -->
     <grpc.generator.version>1.83.0</grpc.generator.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <!-- What applications may add to the client; lockstep-bom leaves these versions to them. -->
-    <micrometer.version>1.18.0</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
-    <jackson2.version>2.23.0</jackson2.version>
-    <jackson3.version>3.3.0</jackson3.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <jackson2.version>2.23.1</jackson2.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <jmh.version>1.37</jmh.version>
     <profiler.version>4.6</profiler.version>
     <profiler.converter.version>4.5</profiler.converter.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <nullaway.version>0.14.4</nullaway.version>
+    <!-- jqwik needs JUnit 5. From 1.10 on, jqwik restricts how it may be used. -->
     <junit.version>5.14.5</junit.version>
-    <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
+    <snappy.version>1.1.10.13</snappy.version>
 
     <!-- The build has no compiler warnings: a check is an error, or off. These are off, being matters of taste, or right here by
          design: arrays in records that never leave a package, futures that are only followed, identity where it is meant. -->
@@ -86,12 +87,18 @@
 
     <!-- Tests have three levels. The default level leaves out these JUnit tags, and the profiles "full" and "soak" add them. -->
     <higher.levels>full|soak</higher.levels>
+    <!-- A tag expression. With "!full", CI leaves out the default tests, which it has run already. -->
+    <tests.excluded>nothing</tests.excluded>
     <!-- The share of their seeds that the simulations run. -->
     <seeds.percent>10</seeds.percent>
     <!-- Soak tests also need this system property, because an IDE may ignore excludedGroups. -->
     <lockstep.soak>false</lockstep.soak>
     <!-- With -am, most modules lack the test that -Dtest names. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+
+    <!-- Tests don't see these variables of the user: the settings of Lockstep, etcd and AWS, proxies, the locale, and options for Java.
+         The three exceptions are meant for the tests. -->
+    <tests.hidden.pattern>(?!ETCD_BIN|ETCD_AS_SUBJECT|LOCKSTEP_VECTORS)(LOCKSTEP|KV|ETCD|ETCDCTL|ETCDUTL|AWS|GRPC|LC)_.*|.*_(PROXY|proxy)|LANGUAGE|.*JAVA_(TOOL_)?OPTIONS|NO_COLOR|NOTIFY_SOCKET</tests.hidden.pattern>
 
     <!-- JVMs of tests for each core; the lower, the less memory they need. -->
     <tests.at.once>1.5C</tests.at.once>
@@ -114,17 +121,17 @@
       <dependency>
         <groupId>org.apache.httpcomponents.client5</groupId>
         <artifactId>httpclient5</artifactId>
-        <version>5.6.5</version>
+        <version>5.7</version>
       </dependency>
       <dependency>
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5</artifactId>
-        <version>5.4.4</version>
+        <version>5.5.1</version>
       </dependency>
       <dependency>
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5-h2</artifactId>
-        <version>5.4.4</version>
+        <version>5.5.1</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -327,12 +334,12 @@
                  side, each in one of so many JVMs. -->
             <forkCount>${tests.at.once}</forkCount>
             <reuseForks>true</reuseForks>
-            <excludedGroups>${higher.levels}</excludedGroups>
+            <excludedGroups>${higher.levels},${tests.excluded}</excludedGroups>
             <!-- Test JVMs live too short for the second compiler or a concurrent collector to pay, or for collections that only
                  make space for classes. Huge pages save page faults; only Linux knows the option. Netty puts each TLS key into a
                  key store in memory, where 10,000 rounds of PBKDF2 protect nothing. YearTest measures the live heap, and needs fewer
                  collections if each one compacts. -->
-            <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=240m -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djava.io.tmpdir=${project.build.directory}/tmp ${lockstep.jvm.flags}</argLine>
+            <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=240m -Dkeystore.pkcs12.keyPbeIterationCount=1 -Duser.language=en -Duser.country=US "-Djava.io.tmpdir=${tests.tmp}" ${lockstep.jvm.flags}</argLine>
             <!-- LeftoverCheck fails a test that leaves a node, a thread or a process behind. -->
             <additionalClasspathElements>
               <element>${maven.multiModuleProjectDirectory}/proto/target/test-classes</element>
@@ -340,8 +347,10 @@
             <properties>
               <configurationParameters>junit.jupiter.extensions.autodetection.enabled = true</configurationParameters>
             </properties>
+            <excludedEnvironmentVariables>${tests.hidden.variables}</excludedEnvironmentVariables>
             <environmentVariables>
-              <STARTED_BY_TESTS>${project.build.directory} ${surefire.forkNumber}</STARTED_BY_TESTS>
+              <LANG>C.UTF-8</LANG>
+              <STARTED_BY_TESTS>${tests.tmp} ${surefire.forkNumber}</STARTED_BY_TESTS>
             </environmentVariables>
             <systemPropertyVariables>
               <!-- Two JVMs can't write one file. -->
@@ -469,39 +478,72 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Tests keep their data in memory, where there is enough: synchronising files is a third of their work, and says nothing.
-           target/tmp links to a folder of the module's own, so that emptying it can't delete other programs' files. A module
-           that needs a real disk sets tests.folder. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <id>tests-folder</id>
+            <id>prepare-tests</id>
             <phase>process-test-resources</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
-              <target xmlns:unless="ant:unless">
-                <property name="link" location="${project.build.directory}/tmp"/>
-                <condition property="nothing.to.do">
+              <exportAntProperties>true</exportAntProperties>
+              <target xmlns:if="ant:if" xmlns:unless="ant:unless">
+                <condition property="tests.skipped">
                   <or>
                     <istrue value="${skipTests}"/>
                     <istrue value="${maven.test.skip}"/>
-                    <available file="${link}/.lockstep-tests"/>
                   </or>
                 </condition>
-                <sequential unless:set="nothing.to.do">
-                  <condition property="tests.folder" value="/dev/shm" else="${java.io.tmpdir}">
-                    <and>
-                      <available file="/dev/shm" type="dir"/>
-                      <hasfreespace partition="/dev/shm" needed="3G"/>
-                    </and>
-                  </condition>
-                  <tempfile property="folder" destdir="${tests.folder}" prefix="lockstep-tests-"/>
-                  <touch file="${folder}/.lockstep-tests" mkdirs="true" verbose="false"/>
-                  <symlink link="${link}" resource="${folder}" overwrite="true"/>
+                <sequential unless:set="tests.skipped">
+                  <!-- Tests keep their data in memory, where there is enough: synchronising files is a third of their work, and says
+                       nothing. Each module has its own folder, to which target/tmp links. It lies outside the checkout, whose path
+                       may be too long for a Unix socket. A module that needs a real disk sets tests.folder. -->
+                  <property name="tests.link" location="${project.build.directory}/tmp"/>
+                  <available property="tests.have.tmp" file="${tests.link}/.lockstep-tests-path"/>
+                  <loadfile if:set="tests.have.tmp" property="tests.tmp" srcfile="${tests.link}/.lockstep-tests-path"/>
+                  <sequential unless:set="tests.have.tmp">
+                    <condition property="tests.folder" value="/dev/shm" else="${java.io.tmpdir}">
+                      <and>
+                        <available file="/dev/shm" type="dir"/>
+                        <hasfreespace partition="/dev/shm" needed="3G"/>
+                      </and>
+                    </condition>
+                    <tempfile property="tests.tmp" destdir="${tests.folder}" prefix="lockstep-tests-"/>
+                    <echo file="${tests.tmp}/.lockstep-tests-path" message="${tests.tmp}"/>
+                    <!-- kv looks no further up for a local cluster. -->
+                    <mkdir dir="${tests.tmp}/.lockstep"/>
+                    <symlink link="${tests.link}" resource="${tests.tmp}" overwrite="true"/>
+                  </sequential>
+                  <!-- Surefire takes only whole names. -->
+                  <property environment="tests.env"/>
+                  <pathconvert property="tests.hidden.variables" pathsep=",">
+                    <mappedresources>
+                      <propertyset>
+                        <propertyref regex="^tests\.env\.(${tests.hidden.pattern})$"/>
+                      </propertyset>
+                      <globmapper from="tests.env.*" to="*"/>
+                    </mappedresources>
+                  </pathconvert>
+                  <!-- Surefire would report success for a named class that the level leaves out. -->
+                  <sequential if:set="test">
+                    <loadresource property="tests.named">
+                      <propertyresource name="test"/>
+                      <filterchain>
+                        <replaceregex pattern="#[^,]*|[^,]*[!*][^,]*" replace="" flags="g"/>
+                        <replaceregex pattern="[\w.]*?(\w+)(,|$)" replace="**/\1.java," flags="g"/>
+                      </filterchain>
+                    </loadresource>
+                    <pathconvert property="tests.left.out" pathsep=", " setonempty="false">
+                      <fileset dir="src/test/java" includes="${tests.named}" erroronmissingdir="false">
+                        <containsregexp expression="^@Tag\(&quot;(${higher.levels})&quot;\)"/>
+                      </fileset>
+                      <flattenmapper/>
+                    </pathconvert>
+                    <fail if="tests.left.out" message="${tests.left.out} belongs to a higher level of tests: add -Pfull, or -Psoak if it has the tag soak"/>
+                  </sequential>
                 </sequential>
               </target>
             </configuration>

@@ -100,10 +100,6 @@
           <forkCount>2</forkCount>
           <!-- What was tested with which faults, and what was skipped and why, must be seen in the build. -->
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
-          <environmentVariables>
-            <!-- The archive would obey the user's proxy. -->
-            <no_proxy>127.0.0.1,localhost</no_proxy>
-          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

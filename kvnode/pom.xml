@@ -256,6 +256,7 @@
                 </goals>
                 <configuration>
                   <groups>tls</groups>
+                  <excludedGroups>${higher.levels}</excludedGroups>
                   <reportNameSuffix>jdk</reportNameSuffix>
                   <systemPropertyVariables>
                     <io.netty.handler.ssl.noOpenSsl>true</io.netty.handler.ssl.noOpenSsl>

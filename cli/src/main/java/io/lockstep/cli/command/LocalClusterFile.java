@@ -37,12 +37,12 @@ public record LocalClusterFile(String token, List<Integer> clientPorts) {
         }
     }
 
-    /** If this working folder has no local cluster but one above it has, returns the advice to go there. */
+    /** If the nearest {@code .lockstep} is above this working folder and holds a cluster, returns the advice to go there. */
     static Optional<String> adviceInSubfolder(Path folder) {
         Path start = folder.toAbsolutePath().normalize();
         for (Path at = start; at != null; at = at.getParent()) {
-            if (Files.exists(at.resolve(FOLDER).resolve(FILE))) {
-                return at.equals(start)
+            if (Files.isDirectory(at.resolve(FOLDER))) {
+                return at.equals(start) || !Files.exists(at.resolve(FOLDER).resolve(FILE))
                         ? Optional.empty()
                         : Optional.of("run the command in " + at + ", which has a local cluster");
             }
