@@ -73,7 +73,7 @@ class CommandKindTest {
         """;
 
     private static final int LAST_RELEASED_FIELD = Command.ADD_FIELD_NUMBER;
-    private static final int RELEASED_LEVEL = 5;
+    private static final int RELEASED_LEVEL = 6;
 
     @TempDir
     Path temp;

@@ -50,8 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Every row that a few commands leave, byte by byte as the releases leave them: members of two versions run side by side, send each other
  * their states, and go back. So {@code state-format-2.txt} (release 0.1.0), {@code state-format-3.txt} (0.2.0),
- * {@code state-format-4.txt} (0.3.0), {@code state-format-5.txt} (0.4.0 to 0.6.0) and {@code state-format-6.txt} (0.7.0)
- * do not change. A new layout comes with a new feature level, and with a file of its own here.
+ * {@code state-format-4.txt} (0.3.0), {@code state-format-5.txt} (0.4.0 to 0.6.0), {@code state-format-6.txt} (0.7.0)
+ * and {@code state-format-7.txt} (0.8.0) do not change. A new layout comes with a new feature level, and with a file of its own here.
  */
 class StateLayoutTest {
     private static final byte[] FIRST = new byte[0];
@@ -108,6 +108,13 @@ class StateLayoutTest {
             user: "bob" batch { writer: "of-bob" sequence: 1 writes { command { put { key: "b" value: "v" } } } }""", """
             user: "bob" batch { writer: "next-of-bob" sequence: 1 writes { command { put { key: "c" value: "v" } } } }""");
 
+    /** A learner with two addresses starts, moves, and begins the change to TLS. Another one gets its first address. */
+    private static final List<String> SIXTH_LEVEL = List.of("""
+            add_member { member_id: 5 peer_urls: "http://old:1" peer_urls: "http://old:2" learner: true max_learners: 2 }""", """
+            advance_member { member_id: 5 incarnation: 1 claimed { nonce: 9 executes_level: 6 } }""", """
+            update_member { member_id: 5 peer_urls: "https://new:1" peer_urls: "https://new:2" moves: true begins_tls: true }""", """
+            add_member { member_id: 6 peer_urls: "http://old:1" learner: true max_learners: 2 }""");
+
     @TempDir
     Path temp;
 
@@ -144,6 +151,11 @@ class StateLayoutTest {
     @Test
     void state_ofCommandsOfTheFifthLevel_isLaidOutAsItsReleaseHasIt() throws IOException {
         assertThat(rowsAfter(5, FIFTH_LEVEL)).isEqualTo(read("/state-format-6.txt"));
+    }
+
+    @Test
+    void state_ofCommandsOfTheSixthLevel_isLaidOutAsItsReleaseHasIt() throws IOException {
+        assertThat(rowsAfter(6, SIXTH_LEVEL)).isEqualTo(read("/state-format-7.txt"));
     }
 
     private String rowsAfter(int level, List<String> commands) throws IOException {
