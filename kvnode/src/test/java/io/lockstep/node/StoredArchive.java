@@ -21,9 +21,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The part of a {@link StoredSample} that needs feature level 4: an encrypted archive with the commands of that level,
- * its key, and the hash that its member answered last. The member follows a site, inherits its shared prefix, is
- * promoted, and then writes by itself.
+ * The part of a {@link StoredSample} that holds an encrypted archive with the commands of feature levels 4 and 6, its
+ * key, and the hash that its member answered last. The member follows a site, inherits its shared prefix, is promoted,
+ * and then writes by itself. Finally it makes the changes of {@link StoredMembers}.
  */
 final class StoredArchive {
     static final List<String> PARTS = List.of("archive", "archive.key", "archive.hash");
@@ -53,6 +53,7 @@ final class StoredArchive {
                             .setDelta(5)
                             .setTtl(3600)
                             .build());
+            StoredMembers.change(node.channel());
             Files.writeString(folder.resolve("archive.hash"), String.valueOf(StoredDataTest.hash(node.channel())));
         }
     }

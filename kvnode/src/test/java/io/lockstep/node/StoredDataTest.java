@@ -56,7 +56,8 @@ import org.junit.jupiter.params.provider.CsvSource;
     "0.4.0, /stored-by-1024845.zip.gz, 4",
     "0.5.0, /stored-by-99c97de.zip.gz, 4",
     "0.6.0, /stored-by-ffa0031.zip.gz, 4",
-    "0.7.0, /stored-by-b35720a.zip.gz, 5"
+    "0.7.0, /stored-by-b35720a.zip.gz, 5",
+    "0.8.0, /stored-by-90336de.zip.gz, 6"
 })
 class StoredDataTest {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);

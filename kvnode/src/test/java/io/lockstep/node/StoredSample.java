@@ -58,9 +58,11 @@ final class StoredSample {
         node.faults().crash();
         copy(data, folder.resolve("killed"));
         StoredSites.write(folder);
+        StoredMembers.write(folder);
         StoredArchive.write(folder);
         List<String> parts = new ArrayList<>(List.of("backup.db", "stopped", "killed"));
         parts.addAll(StoredSites.PARTS);
+        parts.addAll(StoredMembers.PARTS);
         parts.addAll(StoredArchive.PARTS);
         pack(folder, parts, Path.of(arguments[0]));
         System.exit(0);

@@ -835,7 +835,8 @@ final class ArchiveTest {
                 "/stored-by-1024845.zip.gz",
                 "/stored-by-99c97de.zip.gz",
                 "/stored-by-ffa0031.zip.gz",
-                "/stored-by-b35720a.zip.gz"
+                "/stored-by-b35720a.zip.gz",
+                "/stored-by-90336de.zip.gz"
             })
     void encryptedArchiveOfARelease_isReplayedToTheSameState(String sample) throws IOException {
         try (ZipInputStream in =
