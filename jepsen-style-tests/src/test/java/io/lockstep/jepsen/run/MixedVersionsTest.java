@@ -145,16 +145,21 @@ final class MixedVersionsTest {
                 retry.run();
             }
         }
-        assertThatThrownBy(this::addSecondPeerUrl).hasMessageContaining("run kv upgrade finish");
+        if (release.featureLevel < FeatureLevel.MOVES) {
+            assertThatThrownBy(() -> addPeerUrl(0)).hasMessageContaining("run kv upgrade finish");
+        }
         // The last one may not have said yet what it can execute.
         until(() -> useNewestLevel(0));
-        addSecondPeerUrl();
+        addPeerUrl(0);
         nodes[0].close();
         if (release.lacksALevel()) {
             assertThatThrownBy(() -> start(0, release.version)).hasMessageContaining(release.refusal);
         }
         start(0, release.lacksALevel() ? TODAY : release.version);
         compare();
+        // Unless the release lacks a level, both versions now execute a change that either one has proposed.
+        addPeerUrl(0);
+        addPeerUrl(1);
         retry.run();
         over = true;
         for (Thread client : clients) {
@@ -183,13 +188,19 @@ final class MixedVersionsTest {
     }
 
     private <R> R numbered(int member, Function<WritesGrpc.WritesBlockingStub, R> call) {
+        return withChannel(member, channel -> {
+            List<R> response = new ArrayList<>();
+            until(() -> response.add(call.apply(WritesGrpc.newBlockingStub(channel))));
+            return response.get(0);
+        });
+    }
+
+    private <R> R withChannel(int member, Function<ManagedChannel, R> call) {
         ManagedChannel channel = NettyChannelBuilder.forAddress(HOST, clientPorts.get(member))
                 .usePlaintext()
                 .build();
         try {
-            List<R> response = new ArrayList<>();
-            until(() -> response.add(call.apply(WritesGrpc.newBlockingStub(channel))));
-            return response.get(0);
+            return call.apply(channel);
         } finally {
             channel.shutdownNow();
         }
@@ -318,16 +329,29 @@ final class MixedVersionsTest {
         }
     }
 
-    /** This needs feature level 6, and must not raise the level by itself. */
-    private void addSecondPeerUrl() {
-        ClusterGrpc.ClusterBlockingStub cluster = ClusterGrpc.newBlockingStub(((KvNode) nodes[0]).channel());
-        Member member =
-                cluster.memberList(MemberListRequest.getDefaultInstance()).getMembers(0);
-        cluster.memberUpdate(MemberUpdateRequest.newBuilder()
-                .setID(member.getID())
-                .addAllPeerURLs(member.getPeerURLsList())
-                .addPeerURLs("http://" + HOST + ":1")
-                .build());
+    /**
+     * Asks this member to give the first one in the list another peer URL, and checks that all members list it. This
+     * needs feature level 6, and must not raise the level by itself.
+     */
+    private void addPeerUrl(int proposer) {
+        Member first = firstListedBy(proposer);
+        MemberUpdateRequest update = MemberUpdateRequest.newBuilder()
+                .setID(first.getID())
+                .addAllPeerURLs(first.getPeerURLsList())
+                .addPeerURLs("http://" + HOST + ":" + TestPortAllocator.take())
+                .build();
+        withChannel(proposer, channel -> ClusterGrpc.newBlockingStub(channel).memberUpdate(update));
+        for (int member = 0; member < MEMBERS; member++) {
+            assertThat(firstListedBy(member).getPeerURLsList()).isEqualTo(update.getPeerURLsList());
+        }
+    }
+
+    private Member firstListedBy(int member) {
+        MemberListRequest request =
+                MemberListRequest.newBuilder().setLinearizable(true).build();
+        return withChannel(
+                        member, channel -> ClusterGrpc.newBlockingStub(channel).memberList(request))
+                .getMembers(0);
     }
 
     private void sharePrefix() {

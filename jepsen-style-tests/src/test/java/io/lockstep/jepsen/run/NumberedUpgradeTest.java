@@ -61,7 +61,19 @@ final class NumberedUpgradeTest {
 
     @Test
     void client_throughAnUpgradeFromTheLatestReleaseAndBack_numbersEachWrite() throws Exception {
-        startAll(Release.LATEST);
+        assertEachWriteIsNumbered(Release.LATEST);
+    }
+
+    /** Release 0.7.0 lacks a level, so its members can only come back if the client has not raised the level. */
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
+    @Test
+    void client_throughAnUpgradeFromALowerLevelAndBack_numbersEachWriteAndRaisesNoLevel() throws Exception {
+        assertEachWriteIsNumbered(Release.V0_7_0);
+    }
+
+    private void assertEachWriteIsNumbered(Release release) throws Exception {
+        startAll(release);
         try (KvClient client = connect()) {
             MixedVersionsTest.until(() -> client.sites().finishUpgrade().join() != null);
             upgradeAndGoBackAndUpgrade(client);

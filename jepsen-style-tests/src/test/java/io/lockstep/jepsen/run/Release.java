@@ -48,10 +48,15 @@ enum Release {
             "0.7.0",
             "b35720a",
             5,
-            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 6");
+            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 6"),
+    V0_8_0(
+            "0.8.0",
+            "90336de",
+            6,
+            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 7");
 
     /** The profile "full" upgrades running members from this release. Upgrades from the others have the tag "soak". */
-    static final Release LATEST = V0_7_0;
+    static final Release LATEST = V0_8_0;
 
     /** See {@link NewestFeatureLevelDecorator}. Release 0.2.0 has the same switch built in, and the others ignore it. */
     static final String NEWEST_KEY_PROPERTY = "lockstep.test.newest-level-key";

@@ -44,7 +44,10 @@ final class ReleasedPrograms implements AutoCloseable {
         String released = client + File.pathSeparator + libraries;
         sources = new ArrayList<>(javaFiles(folder.resolve(EXAMPLE_SOURCES)));
         for (Release earlier : List.of(Release.values()).subList(0, release.ordinal() + 1)) {
-            sources.addAll(javaFiles(WRITTEN.resolve(earlier.version)));
+            Path written = WRITTEN.resolve(earlier.version);
+            if (Files.isDirectory(written)) {
+                sources.addAll(javaFiles(written));
+            }
         }
         Path programs = compile(sources, released, folder.resolve("programs"));
         withItsClient = new ReleaseClassLoader(release, programs + File.pathSeparator + released);
