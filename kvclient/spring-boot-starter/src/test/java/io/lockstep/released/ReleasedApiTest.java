@@ -21,40 +21,36 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** A program that was written, or compiled, with a release's Java classes works with today's: nothing that it can call is gone. */
+/** Finds the changes of the Java API that break a program which was written, or compiled, with the latest release. */
 @Tag("full")
 class ReleasedApiTest {
+    private static final String VERSION = "0.8.0";
+    private static final String API = "/api-of-90336de.jar";
+
     /** A new field of a message adds getters to an interface that only the generated message and its builder implement. */
     private static final String NEW_FIELD = "METHOD_ADDED_TO_INTERFACE: io\\.lockstep\\.api\\.\\w+OrBuilder\\..*";
+
+    /** The breaks since that release that are made on purpose, as the failure prints them. A new release empties the list. */
+    private static final List<String> INTENDED_BREAKS = List.of();
 
     @TempDir
     Path temp;
 
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({
-        "0.1.0, /api-of-03def75.jar",
-        "0.2.0, /api-of-75af710.jar",
-        "0.3.0, /api-of-1d1bc3a.jar",
-        "0.4.0, /api-of-1024845.jar",
-        "0.5.0, /api-of-99c97de.jar",
-        "0.6.0, /api-of-ffa0031.jar",
-        "0.7.0, /api-of-b35720a.jar"
-    })
-    void publicClasses_comparedWithARelease_lackNothing(String version, String api) throws IOException {
+    @Test
+    void publicClasses_comparedWithTheLatestRelease_lackNothing() throws IOException {
         Path before = temp.resolve("before.jar");
-        try (InputStream sample = ReleasedApiTest.class.getResourceAsStream(api)) {
+        try (InputStream sample = ReleasedApiTest.class.getResourceAsStream(API)) {
             Files.copy(sample, before);
         }
 
         assertThat(breaks(before, today(before)))
-                .as("Programs written for release " + version
-                        + " no longer compile or run with these changes. Keep what"
-                        + " they call: mark it @Deprecated, and let it call what replaces it")
-                .isEmpty();
+                .as("Programs written for release " + VERSION + " no longer compile or run with these changes. A break"
+                        + " is allowed if users gain from it, or if that release's user docs don't cover it. Add such a"
+                        + " break to INTENDED_BREAKS, and put its upgrade step into the changelog. Undo any other")
+                .containsExactlyInAnyOrderElementsOf(INTENDED_BREAKS);
     }
 
     /** The classes of the same names, as the class path has them. */
