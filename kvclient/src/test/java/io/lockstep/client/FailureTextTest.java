@@ -131,6 +131,16 @@ final class FailureTextTest {
     }
 
     @Test
+    void call_cancelledByAStoppingServer_namesTheEndpoint() {
+        String text = "RST_STREAM closed stream. HTTP/2 error code: CANCEL";
+        try (KvClient client = builder(member.endpoint()).build()) {
+            member.next(afterApplying(Status.CANCELLED.withDescription(text)));
+
+            assertThat(failureOf(client)).hasMessage("lost the connection to " + member.endpoint() + ": " + text);
+        }
+    }
+
+    @Test
     void serverWithoutAText_isNotTakenForALostConnection() {
         try (KvClient client = builder(member.endpoint()).build()) {
             member.next(afterApplying(Status.UNAVAILABLE));

@@ -15,8 +15,12 @@ public final class FailureText {
     private static final Set<Status.Code> WITHOUT_CONNECTION =
             Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 
-    /** The prefixes of gRPC's own texts for a connection that ended during a call. */
-    private static final List<String> LOST = List.of("Network closed", "Connection closed", "Keepalive failed");
+    /** The prefixes of gRPC's own texts for a connection that ended during a call. A stopping server may cancel the call first. */
+    private static final List<String> LOST = List.of(
+            "Network closed",
+            "Connection closed",
+            "Keepalive failed",
+            "RST_STREAM closed stream. HTTP/2 error code: CANCEL");
 
     /** The prefixes of the refusals of a large request. gRPC's texts name its own limit, which is above the members'. */
     private static final List<String> TOO_LARGE = List.of(
