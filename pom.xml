@@ -100,6 +100,9 @@
          The three exceptions are meant for the tests. -->
     <tests.hidden.pattern>(?!ETCD_BIN|ETCD_AS_SUBJECT|LOCKSTEP_VECTORS)(LOCKSTEP|KV|ETCD|ETCDCTL|ETCDUTL|AWS|GRPC|LC)_.*|.*_(PROXY|proxy)|LANGUAGE|.*JAVA_(TOOL_)?OPTIONS|NO_COLOR|NOTIFY_SOCKET</tests.hidden.pattern>
 
+    <!-- The execution "prepare-tests" passes its results to Surefire in this file. -->
+    <tests.properties>${project.build.directory}/tests.properties</tests.properties>
+
     <!-- JVMs of tests for each core; the lower, the less memory they need. -->
     <tests.at.once>1.5C</tests.at.once>
     <!-- The tests with clusters come first: their packages are early in the alphabet. -->
@@ -339,7 +342,7 @@
                  make space for classes. Huge pages save page faults; only Linux knows the option. Netty puts each TLS key into a
                  key store in memory, where 10,000 rounds of PBKDF2 protect nothing. YearTest measures the live heap, and needs fewer
                  collections if each one compacts. -->
-            <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=240m -Dkeystore.pkcs12.keyPbeIterationCount=1 -Duser.language=en -Duser.country=US "-Djava.io.tmpdir=${tests.tmp}" ${lockstep.jvm.flags}</argLine>
+            <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=240m -Dkeystore.pkcs12.keyPbeIterationCount=1 -Duser.language=en -Duser.country=US "-Djava.io.tmpdir=${surefire.tmp}" ${lockstep.jvm.flags}</argLine>
             <!-- LeftoverCheck fails a test that leaves a node, a thread or a process behind. -->
             <additionalClasspathElements>
               <element>${maven.multiModuleProjectDirectory}/proto/target/test-classes</element>
@@ -347,10 +350,10 @@
             <properties>
               <configurationParameters>junit.jupiter.extensions.autodetection.enabled = true</configurationParameters>
             </properties>
-            <excludedEnvironmentVariables>${tests.hidden.variables}</excludedEnvironmentVariables>
+            <excludedEnvironmentVariables>${surefire.hidden.variables}</excludedEnvironmentVariables>
             <environmentVariables>
               <LANG>C.UTF-8</LANG>
-              <STARTED_BY_TESTS>${tests.tmp} ${surefire.forkNumber}</STARTED_BY_TESTS>
+              <STARTED_BY_TESTS>${surefire.tmp} ${surefire.forkNumber}</STARTED_BY_TESTS>
             </environmentVariables>
             <systemPropertyVariables>
               <!-- Two JVMs can't write one file. -->
@@ -484,12 +487,11 @@
         <executions>
           <execution>
             <id>prepare-tests</id>
-            <phase>process-test-resources</phase>
+            <phase>generate-test-resources</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
-              <exportAntProperties>true</exportAntProperties>
               <target xmlns:if="ant:if" xmlns:unless="ant:unless">
                 <condition property="tests.skipped">
                   <or>
@@ -527,6 +529,10 @@
                       <globmapper from="tests.env.*" to="*"/>
                     </mappedresources>
                   </pathconvert>
+                  <propertyfile file="${tests.properties}" jdkproperties="true">
+                    <entry key="surefire.tmp" value="${tests.tmp}"/>
+                    <entry key="surefire.hidden.variables" value="${tests.hidden.variables}"/>
+                  </propertyfile>
                   <!-- Surefire would report success for a named class that the level leaves out. -->
                   <sequential if:set="test">
                     <loadresource property="tests.named">
@@ -546,6 +552,27 @@
                   </sequential>
                 </sequential>
               </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>properties-maven-plugin</artifactId>
+        <version>1.3.1</version>
+        <executions>
+          <execution>
+            <id>read-prepared-tests</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>read-project-properties</goal>
+            </goals>
+            <configuration>
+              <files>
+                <file>${tests.properties}</file>
+              </files>
+              <!-- A build without tests has no such file. -->
+              <quiet>true</quiet>
             </configuration>
           </execution>
         </executions>
