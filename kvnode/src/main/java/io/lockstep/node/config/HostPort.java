@@ -17,7 +17,7 @@ public record HostPort(String host, int port, boolean tls) {
     private static final Pattern URL =
             Pattern.compile("(?<scheme>(?i:https?))://(?<host>\\[[^\\]/]*]|[^:/\\[\\]]*)(?<rest>.*)");
 
-    private static final Pattern UNIX_URL = Pattern.compile("unix(?<tls>s?)://(?<path>[^\\x00]+)");
+    private static final Pattern UNIX_URL = Pattern.compile("unix(?<tls>s?):(?://)?+(?<path>[^\\x00]+)");
     private static final int UNIX_SOCKET = -1;
 
     /** The pattern for a host name allows underscores: the standard forbids them, but Docker Compose generates them. */
@@ -31,6 +31,15 @@ public record HostPort(String host, int port, boolean tls) {
      */
     public static HostPort parse(String setting, String url) {
         return parse(setting, url, 1);
+    }
+
+    /** Like {@link #parse}, but returns empty for an invalid URL. A stored member list may hold one. */
+    public static Optional<HostPort> tryParse(String url) {
+        try {
+            return Optional.of(parse("", url));
+        } catch (ConfigException invalid) {
+            return Optional.empty();
+        }
     }
 
     /** Parses a URL to listen on. Unlike {@link #parse}, it accepts a Unix socket, and port 0 for any free port. */

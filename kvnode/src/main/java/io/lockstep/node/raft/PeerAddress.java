@@ -17,10 +17,7 @@ public record PeerAddress(String host, int port, int incarnation) {
     private static final Set<String> ANY = Set.of("0.0.0.0", "::");
 
     public PeerAddress {
-        // In JRaft's ids, a tilde stands for an underscore.
-        boolean isText = !host.isBlank() && host.indexOf(',') < 0 && host.indexOf('%') < 0 && host.indexOf('~') < 0;
-        boolean isIpv6 = host.indexOf(':') >= 0;
-        if (!isText || ANY.contains(host) || (isIpv6 && !InetAddresses.isInetAddress(host))) {
+        if (!isValidHost(host)) {
             throw new IllegalArgumentException(
                     "peer host \"" + host + "\": must be a host name or an address that the other members can reach");
         }
@@ -30,6 +27,13 @@ public record PeerAddress(String host, int port, int incarnation) {
         if (incarnation < 0) {
             throw new IllegalArgumentException("incarnation " + incarnation + ": must not be negative");
         }
+    }
+
+    /** Whether a member can have this host. */
+    public static boolean isValidHost(String host) {
+        // In JRaft's ids, a tilde stands for an underscore.
+        boolean isText = !host.isBlank() && host.indexOf(',') < 0 && host.indexOf('%') < 0 && host.indexOf('~') < 0;
+        return isText && !ANY.contains(host) && (host.indexOf(':') < 0 || InetAddresses.isInetAddress(host));
     }
 
     /**

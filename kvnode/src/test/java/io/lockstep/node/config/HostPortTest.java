@@ -26,6 +26,12 @@ class HostPortTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"unix:/run/kv.sock, false", "unix:///run/kv.sock, false", "unixs:/run/kv.sock, true"})
+    void unixSocket_withOneSlashOrThree_hasTheSamePath(String url, boolean tls) {
+        assertThat(HostPort.parseListening("x", url)).isEqualTo(new HostPort("/run/kv.sock", -1, tls));
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "http://::1:2380",

@@ -2,7 +2,6 @@ package io.lockstep.node.boot.ports;
 
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.config.ConfigException;
-import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.bootstrap.DataDirIdentity;
@@ -44,7 +43,7 @@ public final class PeerTlsMigrationCheck {
                 .map(OfflineStateSummary::members)
                 .orElse(List.of());
         return members.stream()
-                .anyMatch(member -> member.getMemberId() == self
-                        && !HostPort.parse("peer-urls", member.getPeerUrls(0)).tls());
+                .anyMatch(member ->
+                        member.getMemberId() == self && member.getPeerUrls(0).startsWith("http:"));
     }
 }

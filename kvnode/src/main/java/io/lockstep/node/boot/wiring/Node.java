@@ -66,7 +66,7 @@ public final class Node implements AutoCloseable {
 
     private boolean closed;
 
-    private record Running(
+    record Running(
             StorageStage storage,
             ReplicationStage replication,
             BackgroundTasksStage background,
@@ -250,6 +250,10 @@ public final class Node implements AutoCloseable {
     /** Completes once this member has applied all that its cluster has committed so far. Fails without a majority. */
     public CompletableFuture<?> awaitCluster(long deadlineNanos) {
         return running.replication().gate.awaitCluster(deadlineNanos);
+    }
+
+    Running running() {
+        return running;
     }
 
     /** The member list that this node has applied, including members that are joining or leaving. */

@@ -69,7 +69,7 @@ public final class FirstStartIdentity {
         Founding.check(config.name(), config.advertisePeerUrl(), cluster);
         Stream<HostPort> marked = rejoin.stream()
                 .flatMap(marker -> marker.peerUrls().stream())
-                .map(url -> HostPort.parse("peer-urls", url));
+                .flatMap(url -> HostPort.tryParse(url).stream());
         List<PeerAddress> others = Stream.concat(marked, cluster.values().stream())
                 .distinct()
                 .filter(url -> !url.equals(config.advertisePeerUrl()))

@@ -172,7 +172,7 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
             throw new ConfigException(
                     "--initial-advertise-peer-urls: \"" + advertised + "\" is another member's address;"
                             + " the data directory " + config.dataDirectory() + " is that of the member at "
-                            + routeTo(self).addresses().get(0).hostPort()
+                            + listed.replaceAll("https?://", "")
                             + ": correct the address or --data-dir");
         }
         LOG.warn(
@@ -217,17 +217,28 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
         return new PeerAddress(url.host(), url.port(), incarnation);
     }
 
-    /** The address that names a member in Raft. Its URL was validated before it entered the member list. */
+    /** Returns the address that names a member in Raft. It is only a name, so it need not be one that can be dialled. */
     public static PeerAddress address(MemberRecord member) {
-        return PeerAddress.parse(MembershipQuorumChecks.raftAddress(member), member.getIncarnation());
+        try {
+            return PeerAddress.parse(MembershipQuorumChecks.raftAddress(member), member.getIncarnation());
+        } catch (IllegalArgumentException invalid) {
+            return nowhere(member);
+        }
     }
 
+    /** A member without a valid URL is unreachable, until it advertises an address or an operator updates it. */
     static PeerRoute routeTo(MemberRecord member) {
-        return new PeerRoute(
-                member.getPeerUrlsList().stream()
-                        .map(url -> address(HostPort.parse("peer-urls", url), member.getIncarnation()))
-                        .toList(),
-                member.getAwaitsTls());
+        List<PeerAddress> valid = member.getPeerUrlsList().stream()
+                .flatMap(url -> HostPort.tryParse(url).stream())
+                .filter(url -> PeerAddress.isValidHost(url.host()))
+                .map(url -> address(url, member.getIncarnation()))
+                .toList();
+        return new PeerRoute(valid.isEmpty() ? List.of(nowhere(member)) : valid, member.getAwaitsTls());
+    }
+
+    private static PeerAddress nowhere(MemberRecord member) {
+        return new PeerAddress(
+                "member-" + Long.toHexString(member.getMemberId()) + ".invalid", 1, member.getIncarnation());
     }
 
     public static GroupMembers group(List<MemberRecord> list, Set<Long> gone) {

@@ -3,6 +3,7 @@ package io.lockstep.node.datadir.recover;
 import com.google.protobuf.TextFormat;
 import io.lockstep.api.AlarmType;
 import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.config.HostPort;
 import io.lockstep.node.datadir.backup.EtcdDataReader;
 import io.lockstep.node.datadir.backup.ReadProgressListener;
 import io.lockstep.node.datadir.directory.NativeLibraries;
@@ -112,14 +113,17 @@ record SurvivingReplica(
         member.members().forEach(m -> add(report, m.getMemberId(), m.getName(), m.getPeerUrlsList(), m.getLearner()));
     }
 
-    /** A member whose name is missing or already in use is named by its id. */
+    /** A member whose name is missing or already in use is named by its id. An invalid URL counts as none. */
     private static void add(CopyReport.Builder report, long id, String name, List<String> urls, boolean learner) {
         boolean isTaken =
                 report.getMembersList().stream().anyMatch(m -> m.getName().equals(name));
         report.addMembers(FormerMember.newBuilder()
                 .setId(id)
                 .setName(name.isEmpty() || isTaken ? Long.toHexString(id) : name)
-                .setPeerUrl(urls.isEmpty() ? "" : urls.get(0))
+                .setPeerUrl(urls.stream()
+                        .filter(url -> HostPort.tryParse(url).isPresent())
+                        .findFirst()
+                        .orElse(""))
                 .setLearner(learner));
     }
 

@@ -1,17 +1,19 @@
 package io.lockstep.node.rpc.admin;
 
+import io.lockstep.node.config.HostPort;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerRoute;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/** Validates the peer URLs in a request that adds or updates a member. */
+/** Validates the peer URLs in a request that adds or updates a member, with the parser that members use to dial them. */
 final class PeerUrlValidator {
     /** Ample for any host name. Every member holds the URL, and reads it again with each change of the members. */
     private static final int MAX_CHARS = 1_024;
+
+    private static final Pattern SCHEME_AND_AUTHORITY = Pattern.compile("(?i:https?)://[^/\\s]+");
 
     private PeerUrlValidator() {}
 
@@ -38,24 +40,15 @@ final class PeerUrlValidator {
                     KvError.MEMBER_URLS_INVALID,
                     "a URL has " + text.length() + " characters: use at most " + MAX_CHARS);
         }
-        URI url;
-        try {
-            url = new URI(text.strip());
-        } catch (URISyntaxException e) {
-            throw new KvException.Rejected(KvError.MEMBER_URLS_INVALID);
+        if (!SCHEME_AND_AUTHORITY.matcher(text.strip()).matches()) {
+            throw new KvException.Rejected(KvError.MEMBER_URLS_INVALID); // etcd's clients match this text
         }
-        boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-        boolean bare = url.getPath() == null || url.getPath().isEmpty();
-        if (!http || !bare || url.getRawAuthority() == null) {
-            throw new KvException.Rejected(KvError.MEMBER_URLS_INVALID);
-        }
-        try {
-            return url.getScheme() + "://"
-                    + PeerAddress.parse(url.getRawAuthority(), 0).hostPort();
-        } catch (IllegalArgumentException e) {
-            throw new KvException.Rejected(
-                    KvError.MEMBER_URLS_INVALID,
-                    "must be a host name or an address that the others can reach, and a port");
-        }
+        return HostPort.tryParse(text)
+                .filter(url -> PeerAddress.isValidHost(url.host()))
+                .orElseThrow(() -> new KvException.Rejected(
+                        KvError.MEMBER_URLS_INVALID,
+                        "\"" + text.strip()
+                                + "\" must be a host name or an address that the others can reach, and a port"))
+                .url();
     }
 }
