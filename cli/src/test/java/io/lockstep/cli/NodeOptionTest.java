@@ -103,6 +103,14 @@ final class NodeOptionTest {
     }
 
     @Test
+    void command_belowAnEmptyClusterFolder_ignoresClustersFurtherUp() throws IOException {
+        Files.createDirectories(folder.resolve("other/.lockstep"));
+        KvRun below = KvRun.in(Files.createDirectories(folder.resolve("other/src")));
+
+        assertThat(below.run("logs", "3").err()).contains("kv up").doesNotContain("run the command in");
+    }
+
+    @Test
     void node_ofAnotherModulesCommand_becomesItsEndpoint() {
         Console console = KvRun.in(folder).console();
         List<String> words = new ArrayList<>(List.of("--site=b", "load", "--node", "1", "--mix", "get"));

@@ -150,7 +150,7 @@ public final class EmbeddedClusterBuilder {
         }
     }
 
-    private static boolean isPortTaken(RuntimeException failure) {
+    static boolean isPortTaken(RuntimeException failure) {
         return Throwables.getCausalChain(failure).stream()
                 .anyMatch(cause -> cause instanceof BindException
                         || PORT_TAKEN.matcher(cause.toString()).find());
