@@ -53,14 +53,16 @@ record MemberReplacementPlan(Optional<Member> old, String peerUrl, List<Member> 
                 .ifPresent(url -> {
                     throw refused("a member is running at " + url + ": stop it first, if it is the one to replace");
                 });
-        List<String> down = members.stream()
+        List<Member> voters = members.stream()
                 .filter(member -> !removed.contains(member) && !member.getIsLearner())
+                .toList();
+        List<String> down = voters.stream()
                 .filter(member -> member.getPeerURLsList().stream().noneMatch(answers))
                 .map(MemberReplacementPlan::nameOf)
                 .toList();
-        if (!down.isEmpty()) {
+        if (!down.isEmpty() && voters.size() - down.size() <= (voters.size() + 1) / 2) {
             String names = String.join(",", down);
-            throw refused("no member can be added while a voter is down, and " + names + " can't be reached"
+            throw refused("too few voters are running to add a member, because " + names + " can't be reached"
                     + " from here: start every member that still has its data. Only for one that is gone for good, add --lost "
                     + ShellQuoting.of(names));
         }

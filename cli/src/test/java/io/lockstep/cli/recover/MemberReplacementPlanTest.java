@@ -7,6 +7,8 @@ import io.lockstep.api.Member;
 import io.lockstep.cli.recover.MemberReplacementPlan.Lost;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The members n1 and n2 run; the voter n3 and the learner n4 don't. */
@@ -68,6 +70,17 @@ final class MemberReplacementPlanTest {
         assertThat(of(leftOut, "n3", "n9").old()).isEmpty();
         assertThatThrownBy(() -> of(new Lost(0, "n3", "http://h9:2380", true), "n3"))
                 .hasMessageContaining("an empty directory");
+    }
+
+    @Test
+    void otherVoter_thatIsDown_staysIfTheRestAreAMajorityOfTheNewCluster() {
+        List<Member> five =
+                IntStream.rangeClosed(1, 5).mapToObj(id -> member(id, false)).toList();
+        Function<String, MemberReplacementPlan> withRunning = hosts -> MemberReplacementPlan.of(
+                five, lost(3, "", ""), Set.of(), url -> url.matches("http://h" + hosts + ":2380"));
+
+        assertThat(withRunning.apply("[124]").removed()).containsExactly(N3);
+        assertThatThrownBy(() -> withRunning.apply("[12]")).hasMessageEndingWith("--lost n4,n5");
     }
 
     @Test

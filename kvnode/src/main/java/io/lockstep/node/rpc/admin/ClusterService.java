@@ -97,7 +97,7 @@ public final class ClusterService {
         if (!request.getIsLearner()) {
             MembershipQuorumChecks.requireEnoughStartedWithOneMore(before);
         }
-        requireAllReached(before);
+        requireQuorumReachedWithOneMore(before);
         long id = services.members().newMemberId();
         AddMember add = AddMember.newBuilder()
                 .setMemberId(id)
@@ -206,13 +206,14 @@ public final class ClusterService {
     }
 
     /**
-     * Fails unless all voters are reachable. A member that is still joining is ignored here, because another check
-     * rejects a second concurrent join.
+     * Fails unless the reachable voters would be a majority with one more voter. As in etcd, that also applies to a new
+     * learner, and a single member may always add a second. A member that is still joining has no vote, so it is ignored.
      */
-    private void requireAllReached(List<MemberRecord> members) {
-        if (MembershipQuorumChecks.voters(members)
+    private void requireQuorumReachedWithOneMore(List<MemberRecord> members) {
+        List<MemberRecord> voters = MembershipQuorumChecks.voters(members)
                 .filter(member -> member.getStage() == MemberRecord.Stage.SETTLED)
-                .anyMatch(member -> !services.members().reaches(member.getMemberId()))) {
+                .toList();
+        if (voters.size() > 1 && reached(voters) <= (voters.size() + 1) / 2) {
             throw new KvException.Failed(KvError.UNHEALTHY);
         }
     }
@@ -224,12 +225,15 @@ public final class ClusterService {
         if (!votes || !services.members().reaches(leaving)) {
             return; // Removing a learner or an unreachable voter can't cost the majority.
         }
-        long reached = voters.stream()
-                .filter(member -> services.members().reaches(member.getMemberId()))
-                .count();
-        if (reached - 1 < 1 + (voters.size() - 1) / 2) {
+        if (reached(voters) - 1 < 1 + (voters.size() - 1) / 2) {
             throw new KvException.Failed(KvError.UNHEALTHY);
         }
+    }
+
+    private long reached(List<MemberRecord> members) {
+        return members.stream()
+                .filter(member -> services.members().reaches(member.getMemberId()))
+                .count();
     }
 
     private static List<Member> members(MemberList list) {
