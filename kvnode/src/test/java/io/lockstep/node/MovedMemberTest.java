@@ -1,6 +1,7 @@
 package io.lockstep.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Joiner;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Members that change their peer URLs, or have several. They get their settings as flags. */
@@ -303,6 +305,74 @@ final class MovedMemberTest {
 
         nodes.awaitMembers("a", "a", "b", "c");
         requireAllServe();
+    }
+
+    @Test
+    void member_atTheFirstAddressOfAnother_losesItsDisk_isReplaced() throws IOException {
+        flagsOfAll.add("--replace-lost-members");
+        bootstrap("http");
+        String left = urls.get("b");
+        move("b", newUrl("http"));
+        move("c", left);
+        nodes.wipe("c");
+
+        nodes.start(settings("c"));
+
+        nodes.awaitMembers("a", "a", "b", "c");
+        requireAllServe();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void member_killedJustAfterJoining_startsAtAnAddressThatAnotherHasLeft(boolean joinsThere) {
+        bootstrap("http");
+        String left = urls.get("c");
+        if (joinsThere) {
+            move("c", newUrl("http"));
+        }
+        urls.put("d", joinsThere ? left : newUrl("http"));
+        long id = NamedNodes.served(() -> nodes.cluster("a")
+                        .memberAdd(MemberAddRequest.newBuilder()
+                                .addPeerURLs(urls.get("d"))
+                                .setIsLearner(true)
+                                .build()))
+                .getMember()
+                .getID();
+        nodes.start(settings(
+                "d",
+                "--initial-cluster=a=" + urls.get("a") + ",d=" + urls.get("d"),
+                "--initial-cluster-state=existing"));
+        nodes.awaitMembers("a", "a", "b", "c", "d");
+        nodes.crash("d");
+        if (!joinsThere) {
+            move("c", newUrl("http"));
+            NamedNodes.served(() -> nodes.cluster("a")
+                    .memberUpdate(MemberUpdateRequest.newBuilder()
+                            .setID(id)
+                            .addPeerURLs(left)
+                            .build()));
+        }
+
+        urls.put("d", left);
+        nodes.start(settings("d"));
+
+        nodes.put("a", "later");
+        nodes.awaitStale("d", "later");
+        requireAllServe();
+    }
+
+    @Test
+    void member_killedJustAfterTheBootstrap_refusesTheSettingsOfAnother() {
+        bootstrap("http");
+        nodes.crash("b", "c");
+
+        assertThatThrownBy(() -> nodes.start(settings("b", "--data-dir=" + nodes.directory("c"))))
+                .hasMessageContaining("is another member's address");
+    }
+
+    private void move(String name, String url) {
+        update(name, url);
+        restartAt(name, url);
     }
 
     private void requireNobodyAwaitsTls(String name) throws IOException {

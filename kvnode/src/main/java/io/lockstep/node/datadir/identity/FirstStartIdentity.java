@@ -63,8 +63,12 @@ public final class FirstStartIdentity {
         Optional<RejoinMarkerFile> rejoin = RejoinMarkerFile.in(config.dataDirectory());
         boolean replace = config.recovery().replaceLostMembers();
         Map<String, HostPort> cluster = new HashMap<>(config.initialCluster());
-        if (replace || rejoin.isPresent()) {
-            cluster.replace(config.name(), config.advertisePeerUrl()); // the lost member may have moved
+        HostPort first = cluster.get(config.name());
+        if (first != null && (replace || rejoin.isPresent())) {
+            // The lost member may have moved, even to another member's first address. That member may have taken this
+            // one's in turn, so it is sought there.
+            cluster.replaceAll((name, url) -> url.equals(config.advertisePeerUrl()) ? first : url);
+            cluster.put(config.name(), config.advertisePeerUrl());
         }
         Founding.check(config.name(), config.advertisePeerUrl(), cluster);
         Stream<HostPort> marked = rejoin.stream()
@@ -92,6 +96,16 @@ public final class FirstStartIdentity {
                 .build();
         return NodeIdentity.of(JoinProcedure.join(
                 config.dataDirectory(), new JoinProcedure.Joiner(request, others, tls), JOIN_TIMEOUT));
+    }
+
+    /** Whether the member has this node's name. If its name is not stored yet, the id of an initial member shows it. */
+    static boolean isNamed(MemberRecord member, NodeConfig config) {
+        if (!member.getName().isEmpty()) {
+            return member.getName().equals(config.name());
+        }
+        return Founding.of(config.initialCluster(), config.clusterToken()).members().stream()
+                .anyMatch(founder -> founder.memberId() == member.getMemberId()
+                        && founder.name().equals(bootstrapName(config)));
     }
 
     static String bootstrapName(NodeConfig config) {

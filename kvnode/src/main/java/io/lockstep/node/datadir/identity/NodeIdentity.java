@@ -164,11 +164,12 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
             return this;
         }
         String listed = String.join(",", self.getPeerUrlsList());
-        // The names decide if they can. The other member may have moved away while this one was down.
+        // The names decide. The other member may have moved away while this one was down. A member that was killed soon
+        // after its first start has not stored its own name yet.
+        boolean hasOtherName = !self.getName().isEmpty() && !self.getName().equals(config.name());
         if (firstMembers.stream()
-                .anyMatch(other -> isAt(other, config)
-                        && (!self.getName().equals(config.name())
-                                || other.getName().equals(config.name())))) {
+                .anyMatch(
+                        other -> isAt(other, config) && (hasOtherName || FirstStartIdentity.isNamed(other, config)))) {
             throw new ConfigException(
                     "--initial-advertise-peer-urls: \"" + advertised + "\" is another member's address;"
                             + " the data directory " + config.dataDirectory() + " is that of the member at "
