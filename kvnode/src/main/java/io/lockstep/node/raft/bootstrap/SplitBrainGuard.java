@@ -28,7 +28,9 @@ import java.util.List;
 public final class SplitBrainGuard implements AutoCloseable {
 
     private static final long MIN_PAUSE_MILLIS = 1_000;
-    private static final long MAX_PAUSE_MILLIS = 60_000;
+
+    /** Both clusters accept writes until the next probe, so the pause stays short. */
+    private static final long MAX_PAUSE_MILLIS = 5_000;
 
     private final GroupContext context;
     private final List<PeerAddress> former;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class StandbyRegistration {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyRegistration.class);
     private static final Duration ANSWER = Duration.ofSeconds(3);
-    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final Refusal NONE = new Refusal(Site.getDefaultInstance(), "", 0);
 
     /**
@@ -34,7 +34,7 @@ public final class StandbyRegistration {
     }
 
     /**
-     * Registers this site, unless the source has its current addresses or refused them within the last 10 s. The
+     * Registers this site, unless the source has its current addresses or refused them within the last 3 s. The
      * future never fails.
      */
     public CompletableFuture<?> register(Site site, SourceClient source, SiteRecord there) {
