@@ -2,6 +2,7 @@ package io.lockstep.client;
 
 import static java.util.stream.Collectors.joining;
 
+import io.lockstep.proto.timeline.SiteEndpoints;
 import java.util.List;
 
 /**
@@ -18,7 +19,7 @@ public record Site(long clusterId, List<Endpoint> endpoints) {
     static Site of(io.lockstep.proto.site.Site wire) {
         return new Site(
                 wire.getClusterId(),
-                wire.getEndpointsList().stream().map(Endpoint::parse).toList());
+                SiteEndpoints.current(wire).stream().map(Endpoint::parse).toList());
     }
 
     io.lockstep.proto.site.Site wire() {

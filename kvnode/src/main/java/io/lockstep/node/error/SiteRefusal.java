@@ -1,6 +1,7 @@
 package io.lockstep.node.error;
 
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.timeline.SiteEndpoints;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,14 @@ public final class SiteRefusal {
 
     /** Returns the other site's addresses in the form that clients parse: {@code http://a1:2379, http://a2:2379}. */
     public static String addresses(SiteRecord site) {
+        return String.join(", ", SiteEndpoints.current(site.getSource()));
+    }
+
+    /**
+     * Like {@link #addresses}, for the apply thread. A rejection's text may be stored, so it must be the same at members
+     * of releases that know only the addresses which the operator gave.
+     */
+    public static String givenAddresses(SiteRecord site) {
         return String.join(", ", site.getSource().getEndpointsList());
     }
 }

@@ -5,6 +5,7 @@ import io.lockstep.proto.backup.RecoveryPlan;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.text.ShellQuoting;
+import io.lockstep.proto.timeline.SiteEndpoints;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +36,6 @@ final class RecoveryImpactNotes {
     }
 
     private static String endpoints(Site site) {
-        return ShellQuoting.of(String.join(",", site.getEndpointsList()));
+        return ShellQuoting.of(String.join(",", SiteEndpoints.current(site)));
     }
 }

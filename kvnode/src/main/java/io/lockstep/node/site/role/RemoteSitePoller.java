@@ -13,6 +13,7 @@ import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SitesGrpc;
+import io.lockstep.proto.timeline.SiteEndpoints;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,7 @@ final class RemoteSitePoller implements AutoCloseable {
                     SiteStatusRequest.newBuilder().setLinearizable(fence.isOn()).build();
             asking = client.status(request, ANSWER)
                     .thenCompose(status ->
-                            onAnswer(RemoteSiteDescriptions.state(status, listed.getEndpointsList()), nowNanos))
+                            onAnswer(RemoteSiteDescriptions.state(status, SiteEndpoints.current(listed)), nowNanos))
                     .exceptionally(failure -> {
                         LOG.debug(
                                 "{} did not answer: {}",

@@ -30,6 +30,7 @@ import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SiteStatusResponse;
 import io.lockstep.proto.site.SitesGrpc;
+import io.lockstep.proto.timeline.SiteEndpoints;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -160,7 +161,7 @@ public final class RoleChangeHandler {
                 .setStandby(here.toBuilder().clearEndpoints())
                 .build();
         return others.withClient(
-                        source.getEndpointsList(),
+                        SiteEndpoints.current(source),
                         client -> client.call(SitesGrpc.getRegisterMethod(), request, ANSWER))
                 .handle((done, failure) -> failure == null || SourceClient.codeOf(failure) == Status.Code.UNIMPLEMENTED
                         ? ""

@@ -11,6 +11,7 @@ import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.timeline.SiteEndpoints;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -157,7 +158,7 @@ public final class SiteLeadershipGuard implements AutoCloseable {
     }
 
     private RemoteSitePoller connect(Site site) {
-        return new RemoteSitePoller(self, fence, site, others.clientOf(site.getEndpointsList()));
+        return new RemoteSitePoller(self, fence, site, others.clientOf(SiteEndpoints.current(site)));
     }
 
     private synchronized List<RemoteSitePoller.PollResult> seen() {

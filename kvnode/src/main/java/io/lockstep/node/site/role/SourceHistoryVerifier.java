@@ -12,6 +12,7 @@ import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.site.source.SourceHeadRevision;
 import io.lockstep.node.site.source.StandbyRegistration;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.timeline.SiteEndpoints;
 import io.lockstep.proto.timeline.TermIdLists;
 import io.lockstep.proto.timeline.TimelineLists;
 import java.util.Objects;
@@ -50,7 +51,8 @@ public final class SourceHistoryVerifier {
             here = self.stateIn(view);
             sample = new KeySampleComparison(view);
         }
-        return SiteStatusProbe.probe(client, here.record().getSource().getEndpointsList(), SourceClient.ANSWER_TIMEOUT)
+        return SiteStatusProbe.probe(
+                        client, SiteEndpoints.current(here.record().getSource()), SourceClient.ANSWER_TIMEOUT)
                 .thenCompose(look -> {
                     SiteState source = look.site();
                     if (source == null) {

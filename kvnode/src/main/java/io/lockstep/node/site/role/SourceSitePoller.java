@@ -3,12 +3,14 @@ package io.lockstep.node.site.role;
 import io.lockstep.node.site.follow.SourceFollower;
 import io.lockstep.node.site.rules.NextSourceSelector;
 import io.lockstep.node.site.rules.OperatorAdvice;
+import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteProbeResult;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SourceHistoryRules;
 import io.lockstep.node.site.rules.SourceHistoryRules.Step;
 import io.lockstep.node.site.rules.StandbyAuthRules;
 import io.lockstep.node.site.source.CallFailureMessages;
+import io.lockstep.node.site.source.EndpointDiscovery;
 import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.site.source.StandbyRegistration;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Polls the source once a second, on the leader of a standby. If the source leads, this site records the source's
- * timelines and epoch, and registers there. If the source has yielded to this site in a planned switch, the poller
+ * timelines, epoch and addresses, and registers there. If the source has yielded to this site in a planned switch, the poller
  * completes the switch. If a third site leads, this site follows that one. The poller also completes a promotion once
  * the source's site lease has expired.
  *
@@ -47,6 +49,9 @@ public final class SourceSitePoller {
     private final SourceFollower follower;
     private final PlannedSwitchover switchover;
     private final StandbyPromotion promotion;
+
+    /** Only the poll in progress uses it. */
+    private final EndpointDiscovery discovery;
 
     /**
      * The result of the newest poll.
@@ -75,6 +80,7 @@ public final class SourceSitePoller {
         this.follower = follower;
         this.switchover = new PlannedSwitchover(self, others);
         this.promotion = new StandbyPromotion(self, others, switchover);
+        this.discovery = others.newDiscovery();
     }
 
     public PlannedSwitchover switchover() {
@@ -121,10 +127,22 @@ public final class SourceSitePoller {
                     pollResult = new PollResult(
                             advice,
                             before != null && !before.advice().problem("").isEmpty());
+                    if (mayBeStranger(here, advice.sourceProbe())) {
+                        others.client().ifPresent(SourceClient::tryNextEndpoint);
+                    }
                     return act(advice)
                             .whenComplete((done, failure) -> checkAuth(advice.sourceProbe()))
                             .thenApply(done -> null);
                 });
+    }
+
+    /** Whether another cluster may have responded. One that refuses this site's credentials does not show its id. */
+    private static boolean mayBeStranger(SiteState here, SiteProbeResult look) {
+        SiteState source = look.site();
+        return source == null
+                ? look.reach() == SiteProbeResult.Reachability.REFUSES
+                : source.clusterId() != here.record().getSource().getClusterId()
+                        && SourceHistoryRules.check(here, source, look.serves()) instanceof Step.Refuse;
     }
 
     /** A watch continues when the source enables auth, so this site must end it if it can't copy the users. */
@@ -177,6 +195,14 @@ public final class SourceSitePoller {
         Step step = SourceHistoryRules.check(here, source, serves);
         if (!step.change().equals(SiteState.NO_CHANGE)) {
             return follower.verify(client);
+        }
+        // Below the feature level for timelines, the command that stores addresses would end the way back.
+        if (step instanceof Step.Proceed && here.software() == SiteState.Software.CURRENT) {
+            List<String> endpoints = discovery.refresh(client, here.record().getSource());
+            SetSite change = SourceHistoryRules.relocated(here, source, endpoints);
+            if (!change.equals(SiteState.NO_CHANGE)) {
+                return propose(change, "the source is now reached at " + RemoteSiteDescriptions.name(endpoints));
+            }
         }
         if (!(step instanceof Step.Proceed) || !StandbyRegistration.isPossibleAt(source)) {
             return CompletableFuture.completedFuture(null);

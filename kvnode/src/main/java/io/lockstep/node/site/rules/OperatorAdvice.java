@@ -6,6 +6,7 @@ import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;
+import io.lockstep.proto.timeline.SiteEndpoints;
 import io.lockstep.proto.timeline.SiteHistoryRelation;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -47,7 +48,7 @@ public record OperatorAdvice(
         }
         if (source == null) {
             return (stalled.isEmpty() ? sourceProbe.failure() : stalled)
-                    + (sourceProbe.reach() == SiteProbeResult.Reachability.SILENT ? ifItIsLost() : "");
+                    + (sourceProbe.reach() == SiteProbeResult.Reachability.SILENT ? ifItHasMoved() + ifItIsLost() : "");
         }
         if (source.follows(local)) {
             return ofUnfinishedSwitch(source);
@@ -84,6 +85,11 @@ public record OperatorAdvice(
                 local.site(),
                 PromotionRules.objection(local, sourceProbe, heardRevision).isPresent()
                         || PromotionRules.objection(local, others).isPresent());
+    }
+
+    /** A source that has moved while this site could not reach it is as silent as one that is lost. */
+    private String ifItHasMoved() {
+        return "; if its addresses have changed, run " + SuggestedCliCommands.followElsewhere(local.site());
     }
 
     private String ifItIsLost() {
@@ -187,7 +193,7 @@ public record OperatorAdvice(
 
     /** Returns the line for a leading site whose standby no longer follows it. */
     public static String ofStrayStandby(SiteState here, Site listed, SiteState standby) {
-        List<String> source = standby.record().getSource().getEndpointsList();
+        List<String> source = SiteEndpoints.current(standby.record().getSource());
         if (!Collections.disjoint(source, here.site().getEndpointsList())) {
             return "the standby " + standby.name() + " still follows the cluster that this one has replaced, and may"
                     + " have changes that this site lacks: " + SuggestedCliCommands.status(standby.site())

@@ -8,6 +8,7 @@ import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.SiteStatusResponse;
+import io.lockstep.proto.timeline.SiteEndpoints;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,7 +45,7 @@ public final class RemoteSiteDescriptions {
 
     /** Names a site by its endpoints, for use in messages. */
     public static String name(Site site) {
-        return name(site.getEndpointsList());
+        return name(SiteEndpoints.current(site));
     }
 
     public static String name(List<String> endpoints) {

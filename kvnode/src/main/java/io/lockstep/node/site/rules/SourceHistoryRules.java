@@ -12,6 +12,7 @@ import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.timeline.SiteHistoryRelation;
 import io.lockstep.proto.timeline.TermIdLists;
 import io.lockstep.proto.timeline.TimelineLists;
+import java.util.List;
 
 /**
  * Decides whether a standby may accept changes from the store that answers at its source's address. It may only if that
@@ -162,6 +163,25 @@ public final class SourceHistoryRules {
             boolean isKnown = epoch == here.epoch() && record.getSource().equals(site.build());
             return isKnown ? SiteState.NO_CHANGE : withSource(record, site, epoch);
         }
+        return learn(here, source, site, epoch);
+    }
+
+    /**
+     * Returns the change that records where the source is reached now, if that is new. The source must have passed
+     * {@link #check} without a change.
+     */
+    public static SetSite relocated(SiteState here, SiteState source, List<String> endpoints) {
+        Site.Builder site = here.record().getSource().toBuilder().clearCurrentEndpoints();
+        if (!endpoints.equals(site.getEndpointsList())) {
+            site.addAllCurrentEndpoints(endpoints);
+        }
+        return site.build().equals(here.record().getSource())
+                ? SiteState.NO_CHANGE
+                : learn(here, source, site, here.epoch());
+    }
+
+    private static SetSite learn(SiteState here, SiteState source, Site.Builder site, long epoch) {
+        SiteRecord record = here.record();
         SetSite learn = here.change()
                 .setLearn(LearnSource.newBuilder()
                         .setSource(site)

@@ -1,6 +1,7 @@
 package io.lockstep.node.site.rules;
 
 import io.lockstep.proto.site.Site;
+import io.lockstep.proto.timeline.SiteEndpoints;
 
 /**
  * Builds the {@code kv} commands that messages recommend. Each has {@code --endpoints}, because it would otherwise go
@@ -15,6 +16,10 @@ public final class SuggestedCliCommands {
 
     public static String follow(Site at, Site source, boolean force) {
         return command("follow " + RemoteSiteDescriptions.name(source) + (force ? " --force" : ""), at);
+    }
+
+    static String followElsewhere(Site at) {
+        return command("follow NEW_ENDPOINTS", at);
     }
 
     static String followWithUsers(Site at, Site source) {
@@ -34,7 +39,7 @@ public final class SuggestedCliCommands {
     }
 
     public static String forget(Site at, Site other) {
-        return command("forget " + other.getEndpoints(0), at);
+        return command("forget " + SiteEndpoints.current(other).get(0), at);
     }
 
     static String status(Site at) {

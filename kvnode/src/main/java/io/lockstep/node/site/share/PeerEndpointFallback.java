@@ -1,5 +1,7 @@
 package io.lockstep.node.site.share;
 
+import io.lockstep.node.config.SiteAccess;
+import io.lockstep.node.site.source.EndpointRules;
 import io.lockstep.node.state.share.PeerRelocationRules;
 import io.lockstep.proto.share.Peer;
 import java.util.ArrayDeque;
@@ -21,6 +23,12 @@ final class PeerEndpointFallback {
 
     /** Set by the thread that serves the peer's pull, consumed by the share thread. Each pull sets it again. */
     private volatile List<String> announced = List.of();
+
+    private final SiteAccess access;
+
+    PeerEndpointFallback(SiteAccess access) {
+        this.access = access;
+    }
 
     /** Returns the endpoints for the next pull; empty for the recorded ones. */
     List<String> current() {
@@ -46,7 +54,7 @@ final class PeerEndpointFallback {
             Stream.of(named, announced, peer.getEarlierEndpointsList())
                     .map(PeerRelocationRules::bounded)
                     .filter(place -> !place.isEmpty() && !place.equals(peer.getEndpointsList()))
-                    .filter(place -> usesTls(place) || !usesTls(peer.getEndpointsList()))
+                    .filter(place -> usesTls(place) || EndpointRules.allowsPlainText(peer.getEndpointsList(), access))
                     .distinct()
                     .forEach(round::add);
         }

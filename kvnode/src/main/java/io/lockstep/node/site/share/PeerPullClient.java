@@ -1,10 +1,13 @@
 package io.lockstep.node.site.share;
 
+import io.lockstep.node.site.source.EndpointDiscovery;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.share.Page;
+import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.PullResponse;
 import io.lockstep.proto.share.SharesGrpc;
+import io.lockstep.proto.site.Site;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +24,7 @@ final class PeerPullClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private final BiFunction<List<String>, LongAdder, SourceClient> clients;
+    private final EndpointDiscovery discovery;
 
     /** Incremented by event loops, read by any thread. */
     private final LongAdder received = new LongAdder();
@@ -28,7 +32,8 @@ final class PeerPullClient implements AutoCloseable {
     private List<String> endpoints = List.of();
     private @Nullable SourceClient client;
 
-    PeerPullClient(BiFunction<List<String>, LongAdder, SourceClient> clients) {
+    PeerPullClient(BiFunction<List<String>, LongAdder, SourceClient> clients, EndpointDiscovery discovery) {
+        this.discovery = discovery;
         this.clients = clients;
     }
 
@@ -51,6 +56,26 @@ final class PeerPullClient implements AutoCloseable {
         }
         return client.download(SharesGrpc.getPullMethod(), request, TIMEOUT, maxBytes)
                 .thenApply(PullResponse::getPage);
+    }
+
+    /** Returns the endpoints that should replace the recorded ones; empty if those should stay. */
+    List<String> discover(Peer peer) {
+        if (client == null) {
+            return List.of();
+        }
+        Site known = Site.newBuilder()
+                .setClusterId(peer.getClusterId())
+                .addAllEndpoints(peer.getEndpointsList())
+                .build();
+        List<String> found = discovery.refresh(client, known);
+        return found.equals(peer.getEndpointsList()) ? List.of() : found;
+    }
+
+    /** The refusal may come from another cluster, which has taken a member's former address. */
+    void onRefused() {
+        if (client != null) {
+            client.tryNextEndpoint();
+        }
     }
 
     long receivedBytes() {

@@ -1,5 +1,6 @@
 package io.lockstep.node.site.share;
 
+import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.serve.read.StalenessBound;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.share.PeerRelocationRules;
@@ -26,7 +27,7 @@ final class PullLinkDriver implements AutoCloseable {
     private final LinkHealth health;
     private final PullLinkStateMachine stateMachine;
 
-    private final PeerEndpointFallback fallback = new PeerEndpointFallback();
+    private final PeerEndpointFallback fallback;
 
     /** The last failure at the recorded endpoints. */
     private @Nullable LinkFailure atHome;
@@ -48,12 +49,13 @@ final class PullLinkDriver implements AutoCloseable {
     private volatile LinkStatusSnapshot status;
 
     /** @param clock measures the age of a request, which becomes the link's staleness bound */
-    record Setup(LocalSharingNode node, Executor thread, StalenessBound clock, PageMemory memory) {}
+    record Setup(LocalSharingNode node, Executor thread, StalenessBound clock, PageMemory memory, SiteAccess access) {}
 
     PullLinkDriver(Setup setup, PeerPullClient pullClient, Share share, Peer peer) {
         long nowNanos = System.nanoTime();
         this.setup = setup;
         this.pullClient = pullClient;
+        this.fallback = new PeerEndpointFallback(setup.access());
         this.share = share;
         this.peer = peer;
         this.health = new LinkHealth(nowNanos);
@@ -141,8 +143,12 @@ final class PullLinkDriver implements AutoCloseable {
         needsPermit =
                 !page.getComplete() && page.getSerializedSize() > setup.memory().maxPageBytes(false);
         fallback.onPage();
+        boolean mayDiscover = detour.isEmpty()
+                && PeerRelocationRules.arePossible(share)
+                && page.getClusterId() == peer.getClusterId();
+        List<String> foundAt = mayDiscover ? pullClient.discover(peer) : detour;
         stateMachine.onPage(
-                page.toBuilder().clearFoundAt().addAllFoundAt(detour).build(), nowNanos);
+                page.toBuilder().clearFoundAt().addAllFoundAt(foundAt).build(), nowNanos);
     }
 
     /** If a fallback endpoint fails too, the operator needs the failure at the recorded endpoints instead. */
@@ -153,6 +159,9 @@ final class PullLinkDriver implements AutoCloseable {
             return LinkFailureClassifier.isPeersRefusal(failure) ? linkFailure : Objects.requireNonNull(atHome);
         }
         atHome = linkFailure;
+        if (linkFailure.stops()) {
+            pullClient.onRefused();
+        }
         if (PeerRelocationRules.arePossible(share) && (linkFailure.stops() || health.hasLasted(nowNanos))) {
             fallback.onPeerGone(peer, LinkFailureClassifier.leadingSite(failure));
         }

@@ -5,6 +5,7 @@ import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.serve.read.StalenessBound;
+import io.lockstep.node.site.source.EndpointDiscovery;
 import io.lockstep.node.site.source.SiteMemory;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.share.Peer;
@@ -130,15 +131,17 @@ public final class ShareLinkSupervisor implements AutoCloseable {
 
     private PullLinkDriver open(Share share, Peer peer) {
         AtomicBoolean hasWarned = new AtomicBoolean();
-        PeerPullClient pullClient = new PeerPullClient((endpoints, received) -> {
-            SourceClient client = new SourceClient(endpoints, access, loops, received);
-            client.plaintextWarning()
-                    .filter(warning -> !hasWarned.getAndSet(true))
-                    .ifPresent(LOG::warn);
-            return client;
-        });
+        PeerPullClient pullClient = new PeerPullClient(
+                (endpoints, received) -> {
+                    SourceClient client = new SourceClient(endpoints, access, loops, received);
+                    client.plaintextWarning()
+                            .filter(warning -> !hasWarned.getAndSet(true))
+                            .ifPresent(LOG::warn);
+                    return client;
+                },
+                new EndpointDiscovery(access, loops));
         return new PullLinkDriver(
-                new PullLinkDriver.Setup(node, this::execute, clock, pageMemory), pullClient, share, peer);
+                new PullLinkDriver.Setup(node, this::execute, clock, pageMemory, access), pullClient, share, peer);
     }
 
     /** Passes the endpoints that a peer has announced to its link. Any thread may call. */

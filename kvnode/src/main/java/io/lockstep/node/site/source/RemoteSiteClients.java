@@ -7,6 +7,7 @@ import io.lockstep.node.site.rules.SiteLeaseFence;
 import io.lockstep.node.site.rules.SiteProbeResult;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.timeline.SiteEndpoints;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,17 +52,15 @@ public final class RemoteSiteClients implements AutoCloseable {
         if (now == record) {
             return;
         }
-        boolean sameSource =
-                now.getSource().getEndpointsList().equals(record.getSource().getEndpointsList());
+        List<String> endpoints = SiteEndpoints.current(now.getSource());
+        boolean sameSource = endpoints.equals(SiteEndpoints.current(record.getSource()));
         if (now.getPromoting() && !record.getPromoting()) {
             promotingNanos = System.nanoTime();
         }
         record = now;
         if (!sameSource) {
             SourceClient old = client;
-            client = now.getSource().getEndpointsCount() == 0
-                    ? null
-                    : connect(now.getSource().getEndpointsList());
+            client = endpoints.isEmpty() ? null : connect(endpoints);
             closeLater(old);
         }
     }
@@ -90,6 +89,10 @@ public final class RemoteSiteClients implements AutoCloseable {
         return registration;
     }
 
+    public EndpointDiscovery newDiscovery() {
+        return new EndpointDiscovery(access, loops);
+    }
+
     /** Creates a client for any other site. The caller closes it. */
     public SourceClient clientOf(List<String> endpoints) {
         return new SourceClient(endpoints, access, loops, receivedBytes);
@@ -97,8 +100,7 @@ public final class RemoteSiteClients implements AutoCloseable {
 
     /** Asks the source for its state. */
     public CompletableFuture<SiteProbeResult> probeSource(SiteRecord known, Duration timeout) {
-        return client().map(source ->
-                        SiteStatusProbe.probe(source, known.getSource().getEndpointsList(), timeout))
+        return client().map(source -> SiteStatusProbe.probe(source, SiteEndpoints.current(known.getSource()), timeout))
                 .orElseGet(() -> CompletableFuture.completedFuture(SiteProbeResult.NOBODY));
     }
 
@@ -110,7 +112,8 @@ public final class RemoteSiteClients implements AutoCloseable {
     /** Asks all these sites at once. The future never fails. */
     public CompletableFuture<List<SiteProbeResult>> probeAll(List<Site> sites, Duration timeout) {
         List<CompletableFuture<SiteProbeResult>> looks = sites.stream()
-                .map(site -> probe(site.getEndpointsList(), timeout).exceptionally(invalid -> SiteProbeResult.NOBODY))
+                .map(site ->
+                        probe(SiteEndpoints.current(site), timeout).exceptionally(invalid -> SiteProbeResult.NOBODY))
                 .toList();
         return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new))
                 .thenApply(done -> looks.stream().map(CompletableFuture::join).toList());

@@ -366,6 +366,14 @@ public final class SourceClient implements AutoCloseable {
         return endpoints.get(current.get());
     }
 
+    /**
+     * Sends later calls to the next endpoint. Call this if the current one responds, but may belong to another cluster
+     * that has taken a member's former address.
+     */
+    public void tryNextEndpoint() {
+        current.updateAndGet(index -> (index + 1) % endpoints.size());
+    }
+
     private void leave(SourceEndpoint left) {
         left.failed();
         int index = endpoints.indexOf(left);

@@ -114,13 +114,13 @@ final class ShareCommands implements VisibleKeyWriter {
             throw new KvException.Rejected(
                     KvError.SHARE_REFUSED,
                     "this site accepts no writes, so it can't share a prefix: use the site that leads, "
-                            + SiteRefusal.addresses(site));
+                            + SiteRefusal.givenAddresses(site));
         }
         if (site.getRole() == SiteRecord.Role.FOLLOWS && table.level() >= FeatureLevel.TERM_IDS) {
             throw new KvException.Rejected(
                     KvError.SHARE_REFUSED,
                     "this site is a standby, and takes its shared prefixes from the site that leads: change them there, at "
-                            + SiteRefusal.addresses(site));
+                            + SiteRefusal.givenAddresses(site));
         }
         return table.change(command);
     }

@@ -62,7 +62,7 @@ final class SiteCommands {
                 && CommandKind.of(command).effect() == CommandKind.Effect.USERS) {
             throw new KvException.Rejected(
                     KvError.SITE_REFUSED,
-                    "this site copies its users and roles from " + SiteRefusal.addresses(record)
+                    "this site copies its users and roles from " + SiteRefusal.givenAddresses(record)
                             + ": change them there");
         }
         if (record.getRole() == Role.LEADS
@@ -73,10 +73,10 @@ final class SiteCommands {
             return;
         }
         if (record.getRole() == Role.SUPERSEDED) {
-            throw new KvException.Rejected(KvError.SITE_SUPERSEDED, SiteRefusal.addresses(record));
+            throw new KvException.Rejected(KvError.SITE_SUPERSEDED, SiteRefusal.givenAddresses(record));
         }
         if (!command.hasCompaction() || !command.getByCluster()) {
-            throw new KvException.Rejected(KvError.SITE_FOLLOWS, SiteRefusal.addresses(record));
+            throw new KvException.Rejected(KvError.SITE_FOLLOWS, SiteRefusal.givenAddresses(record));
         }
     }
 

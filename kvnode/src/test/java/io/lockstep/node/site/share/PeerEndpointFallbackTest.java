@@ -2,6 +2,7 @@ package io.lockstep.node.site.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.config.SiteAccess;
 import io.lockstep.proto.share.Peer;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ class PeerEndpointFallbackTest {
             .addEndpoints("home")
             .addEarlierEndpoints("earlier")
             .build();
-    private final PeerEndpointFallback fallback = new PeerEndpointFallback();
+    private final PeerEndpointFallback fallback = new PeerEndpointFallback(SiteAccess.NONE);
 
     private List<String> round(String... named) {
         List<String> tried = new ArrayList<>();
