@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses which of a peer's addresses to dial. A link keeps using its current address for as long as the address works,
  * even if the member list no longer contains it. The reason is that an operator may update a member's address before
- * the member actually moves. This class is not thread-safe.
+ * the member actually moves. Only the transport's timer thread changes this class.
  *
  * <p>The addresses in the member list are tried first. They are followed by the addresses that the peer advertises on
  * the streams that it opens to this member. A member that restarts at a new address is therefore reachable even before
@@ -18,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class AddressRotation {
     private List<PeerAddress> listed;
     private List<PeerAddress> all;
-    private PeerAddress current;
-    private PeerAddress lastReached;
     private boolean hasFailed;
+
+    /** Written by the timer, like the next field. Read by event loops, senders and the thread of failovers. */
+    private volatile PeerAddress current;
+
+    private volatile PeerAddress lastReached;
 
     /** An address that the list has gained while the link was up. It is the first to try afterwards. */
     private @Nullable PeerAddress newlyListed;

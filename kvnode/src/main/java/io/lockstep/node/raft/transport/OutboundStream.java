@@ -154,6 +154,10 @@ final class OutboundStream {
         }
     }
 
+    Lane lane() {
+        return lane;
+    }
+
     /** Sends a request, in the order of the calls. If this method throws, nothing was sent. */
     void send(Message request, PendingRequest answer) throws RemotingException {
         if (pending.size() >= maxPending) {

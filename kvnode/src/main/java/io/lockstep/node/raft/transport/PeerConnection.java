@@ -9,11 +9,14 @@ import io.lockstep.node.raft.transport.FailureDetector.Verdict;
 import io.lockstep.proto.peer.Lane;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One gRPC channel to a peer, together with its timeouts. The {@link PeerLink} that owns the connection keeps the
- * streams, and its lock guards this object.
+ * One gRPC channel to a peer, together with its streams and its timeouts. Only the transport's timer thread changes it.
+ * Any thread may look at the streams, and {@linkplain #shutDown shut the channel down}.
  */
 final class PeerConnection {
     /** The maximum number of times that the handshake timeout doubles. */
@@ -39,12 +42,15 @@ final class PeerConnection {
     private final List<Lane> lanes;
     private final long timeoutNanos;
     private final RoundTripMonitor roundTrips = new RoundTripMonitor();
-    /** Timer thread only, like the clock, so it needs no lock. */
     private final FailureDetector detector;
-
     private final ListeningClock clock;
 
-    private @Nullable ManagedChannel channel;
+    /** Written by the timer, read by all sending threads. */
+    private final Map<Lane, OutboundStream> streams = new ConcurrentHashMap<>();
+
+    /** Written by the timer, read by the thread that closes the port. */
+    private volatile @Nullable ManagedChannel channel;
+
     private Phase phase = Phase.NONE;
 
     /** When that phase was first seen, on the {@link #clock}. */
@@ -53,11 +59,6 @@ final class PeerConnection {
     private int doublings;
     /** Whether the channel has failed to connect. */
     private boolean hasFailed;
-    /** Whether the next channel connects without TLS. It is never set unless TLS is optional. */
-    private boolean plain;
-
-    /** Whether the last channel that fell silent did so at its first large request. */
-    private boolean diedAtFirstLarge;
 
     PeerConnection(Route route, Duration timeout, Lane... lanes) {
         this.dialer = route.dialer();
@@ -71,13 +72,54 @@ final class PeerConnection {
         return lanes;
     }
 
-    /** Returns the channel. If there is none, it makes one if it may, and returns null otherwise. */
-    @Nullable
-    ManagedChannel channel(PeerAddress peer, boolean mayDial) {
-        if (channel == null && mayDial) {
-            channel = dialer.dial(peer, plain, roundTrips);
+    /** Returns the channel, and makes one if there is none. */
+    ManagedChannel channel(PeerAddress peer, boolean plain) {
+        ManagedChannel current = channel;
+        if (current == null) {
+            current = dialer.dial(peer, plain, roundTrips);
+            channel = current;
         }
-        return channel;
+        return current;
+    }
+
+    boolean hasChannel() {
+        return channel != null;
+    }
+
+    @Nullable
+    OutboundStream stream(Lane lane) {
+        return streams.get(lane);
+    }
+
+    /** Returns the streams in the order of their lanes. */
+    List<OutboundStream> streams() {
+        return lanes.stream().map(streams::get).filter(Objects::nonNull).toList();
+    }
+
+    void add(OutboundStream stream) {
+        streams.put(stream.lane(), stream);
+    }
+
+    void remove(OutboundStream stream) {
+        streams.remove(stream.lane(), stream);
+    }
+
+    void forgetStreams() {
+        streams.clear();
+    }
+
+    boolean lacksStreams() {
+        return streams.size() < lanes.size();
+    }
+
+    /** Whether the peer has accepted every lane. */
+    boolean isComplete() {
+        return streams.values().stream().filter(OutboundStream::isOpen).count() == lanes.size();
+    }
+
+    /** Whether a request is waiting for its response. */
+    boolean isAwaited() {
+        return streams.values().stream().anyMatch(OutboundStream::hasPending);
     }
 
     RoundTripMonitor roundTrips() {
@@ -96,22 +138,14 @@ final class PeerConnection {
         return channel != null && !hasFailed;
     }
 
-    boolean isPlain() {
-        return plain;
-    }
-
-    void toggleTls() {
-        plain = !plain;
-    }
-
     void advanceClock(long nowNanos, long extensionNanos) {
         clock.tick(nowNanos, extensionNanos, isSuspect() || phase != Phase.NONE);
     }
 
     /** Pings the peer if it is silent, and returns whether the connection is dead. */
-    boolean checkDead(List<OutboundStream> streams, Demand demand) {
+    boolean checkDead(Demand demand) {
         List<OutboundStream> open =
-                streams.stream().filter(OutboundStream::isOpen).toList();
+                streams().stream().filter(OutboundStream::isOpen).toList();
         boolean heard = open.isEmpty(); // a handshake has its own timeout
         for (OutboundStream stream : open) {
             heard |= stream.pollHeard();
@@ -123,17 +157,6 @@ final class PeerConnection {
         return verdict == Verdict.DEAD;
     }
 
-    /**
-     * Returns whether this dead connection proves that the link loses large packets. A connection that had been idle
-     * may merely have been dropped by a firewall. It therefore counts as proof only if the previous connection died in
-     * the same way.
-     */
-    boolean diedOfLargePackets(List<OutboundStream> streams) {
-        boolean before = diedAtFirstLarge;
-        diedAtFirstLarge = streams.stream().anyMatch(OutboundStream::awaitsFirstLarge);
-        return (before && diedAtFirstLarge) || streams.stream().anyMatch(OutboundStream::hasPassedOnlySmallPackets);
-    }
-
     boolean isSuspect() {
         return detector.isSuspect();
     }
@@ -142,8 +165,8 @@ final class PeerConnection {
      * Returns whether a handshake has timed out. If so, the timeout for the next attempt is doubled, because otherwise
      * an overloaded machine might never manage to connect.
      */
-    boolean givesUpHandshake(List<OutboundStream> streams) {
-        Phase current = phaseOf(streams);
+    boolean givesUpHandshake() {
+        Phase current = currentPhase();
         if (current != phase || current == Phase.NONE) {
             phase = current;
             phaseSinceNanos = clock.nanos();
@@ -153,26 +176,38 @@ final class PeerConnection {
             doublings = Math.min(MAX_DOUBLINGS, doublings + 1);
             return true;
         }
-        if (streams.stream().filter(OutboundStream::isOpen).count() == lanes.size()) {
+        if (isComplete()) {
             doublings = 0;
         }
         return false;
     }
 
-    private Phase phaseOf(List<OutboundStream> streams) {
-        if (channel != null && channel.getState(false) == ConnectivityState.CONNECTING) {
+    private Phase currentPhase() {
+        ManagedChannel current = channel;
+        if (current != null && current.getState(false) == ConnectivityState.CONNECTING) {
             return Phase.CONNECTING;
         }
-        return streams.stream().anyMatch(OutboundStream::isHandshaking) ? Phase.GREETING : Phase.NONE;
+        return streams.values().stream().anyMatch(OutboundStream::isHandshaking) ? Phase.GREETING : Phase.NONE;
     }
 
-    /** Removes the channel, which the caller shuts down. */
-    @Nullable
-    ManagedChannel take() {
-        ManagedChannel old = channel;
+    /** Gives the channel up, so that the next attempt makes a new one. Its streams then report their end. */
+    void disconnect() {
+        shutDown();
         channel = null;
         hasFailed = false;
         phase = Phase.NONE;
-        return old;
+    }
+
+    /** Disconnects, and takes no further notice of the streams. */
+    void abandon() {
+        forgetStreams();
+        disconnect();
+    }
+
+    void shutDown() {
+        ManagedChannel current = channel;
+        if (current != null) {
+            current.shutdownNow();
+        }
     }
 }

@@ -71,7 +71,6 @@ public final class PeerTransport implements AutoCloseable {
     private final RaftConfig config;
     private final RaftMetrics metrics;
     private final PeerAllowlist allowlist;
-    private final Handshake handshake;
     private final CpuPressure cpu = new CpuPressure();
     private final JoinHandler joins = new JoinHandler();
     private final StalledMemberFilter stallFilter = new StalledMemberFilter();
@@ -84,12 +83,9 @@ public final class PeerTransport implements AutoCloseable {
     /** The peer port's own event loops, separate so that client load can't delay a heartbeat. */
     private final EventLoops loops;
 
-    /** The event loops that are shared with the client port. */
-    private final EventLoops clientLoops;
-
     private final ScheduledExecutorService timer;
     private final ThreadPoolExecutor workers;
-    private final PeerDialer dialer;
+    private final PeerLink.Context linkContext;
     private final RefusalProbe probe;
     private final PeerServer server;
     private final CallRouter calls;
@@ -150,8 +146,6 @@ public final class PeerTransport implements AutoCloseable {
             throws IOException {
         this.metrics = metrics;
         this.config = config;
-        this.clientLoops = clientLoops;
-        this.dialer = dialer;
         this.timeouts = new Timeouts(config.timing(), signals);
         String name = "peer-" + config.me().idText();
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(task, name + "-timer"));
@@ -170,7 +164,15 @@ public final class PeerTransport implements AutoCloseable {
         this.probe =
                 new RefusalProbe(loops, dialer.tls(), config.electionTimeout().dividedBy(3));
         this.allowlist = new PeerAllowlist(config.me(), config.cluster().members());
-        this.handshake = new Handshake(config, allowlist, checks.guests(), checks.verifier());
+        Handshake handshake = new Handshake(config, allowlist, checks.guests(), checks.verifier());
+        this.linkContext = new PeerLink.Context(
+                config,
+                handshake,
+                timer,
+                dialer.route(loops),
+                dialer.route(clientLoops),
+                this::onReady,
+                this::onRemoved);
         try {
             this.server = new PeerServer(config, handshake, allowlist, joins, dialer.tls(), loops, timer, inbound);
         } catch (IOException | RuntimeException e) {
@@ -200,17 +202,7 @@ public final class PeerTransport implements AutoCloseable {
         }
         for (PeerMember member : members.members()) {
             if (member.memberId() != config.me().memberId() && !linksByMember.containsKey(member.memberId())) {
-                PeerLink link = new PeerLink(
-                        member,
-                        handshake,
-                        config,
-                        metrics.of(member),
-                        timer,
-                        members.routeTo(member),
-                        dialer.route(loops),
-                        dialer.route(clientLoops),
-                        this::onReady,
-                        this::onRemoved);
+                PeerLink link = new PeerLink(member, members.routeTo(member), metrics.of(member), linkContext);
                 linksByAddress.put(PeerIds.endpoint(member.address()), link);
                 linksByMember.put(member.memberId(), link);
             }
@@ -362,10 +354,10 @@ public final class PeerTransport implements AutoCloseable {
         return link != null && link.isUsable();
     }
 
-    /** See {@link PeerLink#pollLostLargePackets}. */
+    /** See {@link PacketLossDetector#pollLost}. */
     public boolean pollLostLargePackets(long memberId) {
         PeerLink link = linksByMember.get(memberId);
-        return link != null && link.pollLostLargePackets();
+        return link != null && link.packetLoss().pollLost();
     }
 
     /** For how long a peer has been reachable without a break. */
@@ -427,7 +419,7 @@ public final class PeerTransport implements AutoCloseable {
             try {
                 long peerId = link.peer().memberId();
                 PeerRoute route = members.routeTo(link.peer());
-                link.follow(route, unlistedAddresses(link.peer(), route));
+                link.connector().follow(route, unlistedAddresses(link.peer(), route));
                 link.tick(now, timeouts.connectionExtensionNanos(peerId), cpu.extensionNanos(peerId));
             } catch (RuntimeException e) {
                 // A failure in one link must not keep the timer from serving the others.

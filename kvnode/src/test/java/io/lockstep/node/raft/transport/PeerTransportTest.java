@@ -50,6 +50,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -244,7 +245,7 @@ class PeerTransportTest {
                 new PeerMember(3, new PeerAddress("127.0.0.1", two.address().port(), 2));
         PeerTransport refused = start(earlier, 7, List.of(one, earlier), null);
         await().atMost(TIMEOUT)
-                .until(() -> refused.linkTo(one.address().hostPort()).refusal() != null);
+                .until(() -> ask(refused.linkTo(one.address().hostPort()), LinkConnector::refusal) != null);
         refused.close();
         open.remove(refused);
 
@@ -318,7 +319,8 @@ class PeerTransportTest {
         PeerTransport caller = start(one);
         start(two).calls().handle("k", (from, payload) -> CompletableFuture.completedFuture(payload));
         await().atMost(TIMEOUT)
-                .until(() -> caller.linkTo(two.address().hostPort()).isOpenFor(Lane.CLIENTS));
+                .until(() ->
+                        caller.linkTo(two.address().hostPort()).connections().isOpen(Lane.CLIENTS));
         CompletableFuture<Boolean> there = new CompletableFuture<>();
         TestLoops.CLIENTS
                 .first()
@@ -349,7 +351,7 @@ class PeerTransportTest {
         assertThat(caller.isUsable(2)).isFalse();
         PeerLink link = caller.linkTo(two.address().hostPort());
         link.connectSoon();
-        assertThat(link.retryMillis()).isGreaterThanOrEqualTo(5_000);
+        assertThat(ask(link, LinkConnector::retryNanos)).isGreaterThanOrEqualTo(5_000_000_000L);
     }
 
     @Test
@@ -415,7 +417,7 @@ class PeerTransportTest {
             PeerTransport intruder = start(one, 7, List.of(one, two), wrong);
             // The other direction tries as well, and each sees that the other is not up as it should be.
             await().atMost(TIMEOUT)
-                    .until(() -> intruder.linkTo(two.address().hostPort()).isKnownUnreachable());
+                    .until(() -> ask(intruder.linkTo(two.address().hostPort()), LinkConnector::isKnownUnreachable));
             assertThat(intruder.isUsable(2)).isFalse();
             assertThat(called.isUsable(1)).isFalse();
             intruder.close();
@@ -456,9 +458,11 @@ class PeerTransportTest {
         // Files are looked at once a second at most: the first new connection may still get the old ones.
         await().atMost(TIMEOUT).until(() -> {
             if (here.isUsable(2)) {
-                link.drop("test");
+                link.timer()
+                        .submit(() -> link.drop(link.connections().all(), "test"))
+                        .get();
             }
-            return link.isKnownUnreachable();
+            return ask(link, LinkConnector::isKnownUnreachable);
         });
         assertThat(here.isUsable(2)).isFalse();
 
@@ -494,7 +498,7 @@ class PeerTransportTest {
 
         await().atMost(TIMEOUT).until(() -> there.isUsable(1));
         await().atMost(TIMEOUT)
-                .until(() -> here.linkTo(two.address().hostPort()).isKnownUnreachable());
+                .until(() -> ask(here.linkTo(two.address().hostPort()), LinkConnector::isKnownUnreachable));
         assertThat(here.isUsable(2)).isFalse();
     }
 
@@ -608,7 +612,8 @@ class PeerTransportTest {
 
     private void awaitCalls(PeerTransport caller) {
         await().atMost(TIMEOUT)
-                .until(() -> caller.linkTo(two.address().hostPort()).isOpenFor(Lane.CALLS));
+                .until(() ->
+                        caller.linkTo(two.address().hostPort()).connections().isOpen(Lane.CALLS));
     }
 
     private static CompletableFuture<ByteString> call(PeerTransport caller, String kind) {
@@ -616,7 +621,13 @@ class PeerTransportTest {
     }
 
     private @Nullable String refusal(PeerTransport caller) {
-        return caller.linkTo(two.address().hostPort()).refusal();
+        return ask(caller.linkTo(two.address().hostPort()), LinkConnector::refusal);
+    }
+
+    /** Asks on the timer thread, which owns the connector. */
+    static <T> T ask(PeerLink link, Function<LinkConnector, T> question) {
+        return CompletableFuture.supplyAsync(() -> question.apply(link.connector()), link.timer())
+                .join();
     }
 
     private static void assertEnds(CompletableFuture<?> answer, Class<? extends KvException> kind, KvError error) {

@@ -267,7 +267,8 @@ class SlowLinkTest {
 
         assertThat(link.isUsable()).isTrue();
         await().atMost(TIMEOUT).until(() -> before.isEnded() && link.isComplete());
-        assertThat(link.isKnownUnreachable()).isFalse();
+        assertThat(PeerTransportTest.ask(link, LinkConnector::isKnownUnreachable))
+                .isFalse();
         assertThat(send(entries(1)).join()).isEqualTo(ANSWER);
     }
 
