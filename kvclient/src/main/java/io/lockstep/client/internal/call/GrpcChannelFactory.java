@@ -60,7 +60,7 @@ public final class GrpcChannelFactory {
             builder.sslContext(context);
         }
         ManagedChannel channel = builder.build();
-        new ReconnectTimer(channel, eventLoop.group(), wasUsed).start();
+        new ReconnectTimer(channel, eventLoop.group(), wasUsed, !endpoint.tls()).start();
         return channel;
     }
 }

@@ -14,36 +14,53 @@ import java.util.function.BooleanSupplier;
  * <p>While a channel that can't connect is in use, it retries about once a second, however many calls there are. An
  * unused channel becomes idle: it reconnects at the next call, which waits for the connection.
  *
+ * <p>gRPC waits for ever for a server that has accepted a connection and says nothing, such as a proxy without a backend.
+ * It does not show such an attempt once the channel has failed. So a channel in plain text starts afresh after every ten
+ * seconds without a connection. With TLS, Netty ends the handshake after the same time.
+ *
  * @param wasUsed returns whether the channel was used since the previous check
  */
-record ReconnectTimer(ManagedChannel channel, ScheduledExecutorService timer, BooleanSupplier wasUsed) {
+record ReconnectTimer(
+        ManagedChannel channel, ScheduledExecutorService timer, BooleanSupplier wasUsed, boolean isPlain) {
     private static final long PAUSE_MILLIS = 1000;
+    private static final int MAX_PAUSES_WITHOUT_CONNECTION = 10;
 
     void start() {
+        watch(0);
+    }
+
+    private void watch(int pauses) {
         ConnectivityState state = channel.getState(false);
-        if (state == ConnectivityState.TRANSIENT_FAILURE) {
-            retryLater();
+        if (lacksConnection(state)) {
+            retryLater(pauses + 1);
         } else if (state != ConnectivityState.SHUTDOWN) {
             channel.notifyWhenStateChanged(state, this::start);
         }
     }
 
-    private void retryLater() {
+    private boolean lacksConnection(ConnectivityState state) {
+        return state == ConnectivityState.TRANSIENT_FAILURE || (isPlain && state == ConnectivityState.CONNECTING);
+    }
+
+    private void retryLater(int pauses) {
         try {
-            timer.schedule(this::retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            timer.schedule(() -> retry(pauses), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException clientIsClosed) {
             // The client is closed, so it needs no connection.
         }
     }
 
-    private void retry() {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+    private void retry(int pauses) {
+        ConnectivityState state = channel.getState(false);
+        if (isPlain && pauses == MAX_PAUSES_WITHOUT_CONNECTION && lacksConnection(state)) {
+            channel.enterIdle();
+        } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
             if (wasUsed.getAsBoolean()) {
                 channel.resetConnectBackoff();
             } else {
                 channel.enterIdle();
             }
         }
-        start();
+        watch(pauses % MAX_PAUSES_WITHOUT_CONNECTION);
     }
 }
