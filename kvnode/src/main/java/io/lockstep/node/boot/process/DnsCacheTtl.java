@@ -15,7 +15,7 @@ public final class DnsCacheTtl {
     private static final String KNOWN = "networkaddress.cache.ttl";
 
     private static final String UNKNOWN = "networkaddress.cache.negative.ttl";
-    private static final String SECONDS = "2";
+    private static final String SECONDS = "1";
 
     private DnsCacheTtl() {}
 

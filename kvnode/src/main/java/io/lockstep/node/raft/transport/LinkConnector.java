@@ -8,8 +8,10 @@ import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerRoute;
 import io.lockstep.proto.peer.Lane;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,6 +21,10 @@ import org.slf4j.LoggerFactory;
  * Dials one peer, and opens the streams that are missing. {@link AddressRotation} says where to dial, {@link DialBackoff}
  * when, and {@link TlsFallback} how. Each kind of failure is logged once. Only the transport's timer thread uses this
  * class.
+ *
+ * <p>Every attempt gets a new channel, unless the right member is known to be at the other end. A channel that has
+ * reached somebody else would never look the peer's name up again. One that has failed has gRPC's own backoff and cache
+ * of names, and hides its later attempts, so that no timeout would end one that hangs.
  */
 final class LinkConnector {
     private static final Logger LOG = LoggerFactory.getLogger(LinkConnector.class);
@@ -43,11 +49,13 @@ final class LinkConnector {
     /** The addresses whose failure has been logged since the link was last ready. Each may have another cause. */
     private final Set<PeerAddress> loggedUnreachable = new HashSet<>();
 
-    /** The peer's latest refusal, kept so that it is logged when it changes and not on every attempt. */
-    private @Nullable String lastRefusal;
+    /** The latest refusal at each address, kept so that it is logged when it changes and not on every attempt. */
+    private final Map<PeerAddress, String> refusals = new HashMap<>();
 
-    /** The stream that the peer last accepted for Raft's control messages. */
-    private @Nullable OutboundStream acceptedControl;
+    private boolean hadInboundStream;
+
+    /** Whether the peer has returned since the link was last ready. */
+    private boolean hasReturned;
 
     LinkConnector(Link link, AddressRotation addresses, TlsFallback tls) {
         this.link = link;
@@ -60,18 +68,30 @@ final class LinkConnector {
     void follow(PeerRoute route, List<PeerAddress> unlisted) {
         addresses.update(route.addresses(), unlisted);
         loggedUnreachable.removeIf(logged -> !addresses.has(logged));
+        refusals.keySet().removeIf(logged -> !addresses.has(logged));
         tls.follow(route);
+    }
+
+    /**
+     * A peer that connects to this member is back, so handshakes that hung before say nothing about its speed. That counts
+     * once in an outage. Otherwise two slow members would keep each other's timeouts short.
+     */
+    void followInbound(boolean hasInboundStream) {
+        if (hasInboundStream && !hadInboundStream && !hasReturned) {
+            hasReturned = true;
+            connections.all().forEach(PeerConnection::resetHandshakeTimeout);
+        }
+        hadInboundStream = hasInboundStream;
     }
 
     /**
      * Moves to the peer's next address if the current one has failed, and returns whether it did. All connections
      * change their address together, so that they never lead to two different processes.
      */
-    boolean advanceAddress(long nowNanos) {
+    boolean advanceAddress() {
         if (connections.isOpen(Lane.CONTROL) || !addresses.advance()) {
             return false;
         }
-        backoff.onNextAddress(nowNanos);
         connections.all().forEach(PeerConnection::abandon);
         return true;
     }
@@ -87,25 +107,29 @@ final class LinkConnector {
                 if (state == ConnectivityState.READY && isDue && tls.allowsStreamsOn(connection)) {
                     connection.lanes().forEach(lane -> openIfMissing(channel, lane));
                 } else if (state == ConnectivityState.TRANSIENT_FAILURE && isDue && mayRedial) {
-                    redial(connection, channel, nowNanos);
+                    dialFailed(connection, channel, nowNanos);
                 }
             }
         }
     }
 
-    void switchTlsModes() {
-        connections.all().forEach(tls::switchIfWrong);
+    /** Closes the channels that have failed to connect, or that use the wrong mode of TLS. */
+    void closeUnusable() {
+        for (PeerConnection connection : connections.all()) {
+            if (tls.switchIfWrong(connection) || connection.hasFailed()) {
+                connection.disconnect();
+            }
+        }
     }
 
-    private void redial(PeerConnection connection, ManagedChannel channel, long nowNanos) {
-        backoff.onRedial(nowNanos);
+    private void dialFailed(PeerConnection connection, ManagedChannel channel, long nowNanos) {
+        backoff.onDialFailed(nowNanos);
         if (!loggedUnreachable.contains(addresses.current())) {
             // This stream fails at once, which logs why the peer is unreachable.
             openIfMissing(channel, connection.lanes().get(0));
         }
         connection.failedToConnect();
         onFailure(connection);
-        channel.resetConnectBackoff();
     }
 
     private void openIfMissing(ManagedChannel channel, Lane lane) {
@@ -130,35 +154,42 @@ final class LinkConnector {
     }
 
     void onAccepted(OutboundStream stream) {
-        backoff.onAccepted();
         if (stream.lane() == Lane.CONTROL) {
-            acceptedControl = stream;
             addresses.onReached();
         }
     }
 
     void onReady() {
         loggedUnreachable.clear();
-        lastRefusal = null;
+        refusals.clear();
+        hasReturned = false;
     }
 
     void onEnded(OutboundStream stream, @Nullable String refusal, Status status) {
-        if (stream.lane() == Lane.CONTROL
-                && stream != acceptedControl
-                && connections.control().isConnected()) {
-            addresses.onFailure(); // somebody else has this address
+        PeerConnection connection = connections.carrying(stream.lane());
+        if (!stream.wasAccepted() && connection.isConnected()) {
+            if (stream.lane() == Lane.CONTROL) {
+                addresses.onFailure(); // somebody else has this address
+            }
+            // Only the right member says "not yet". It may also refuse one lane, and accept the other.
+            if (connection.streams().isEmpty() && !Handshake.NOT_YET.equals(status.getDescription())) {
+                connection.disconnect();
+            }
         }
-        backoff.onEnded(refusal != null, System.nanoTime());
+        backoff.onStreamEnded(refusal != null, System.nanoTime());
+        log(refusal, status);
+    }
+
+    private void log(@Nullable String refusal, Status status) {
         String address = addresses.current().hostPort();
         if (refusal != null) {
-            if (!refusal.equals(lastRefusal)) {
+            if (!refusal.equals(refusals.put(addresses.current(), refusal))) {
                 LOG.error(
                         "peer {} ({}) refuses this member: {}",
                         address,
                         link.peer().idText(),
                         refusal);
             }
-            lastRefusal = refusal;
         } else if (loggedUnreachable.add(addresses.current())) {
             LOG.info("no connection to peer {}: {} {}", address, status.getCode(), describe(status));
         }
@@ -167,15 +198,11 @@ final class LinkConnector {
     /** Returns the peer's reason for refusing this member; null if it has not refused. */
     @Nullable
     String refusal() {
-        return lastRefusal;
+        return refusals.get(addresses.current());
     }
 
     boolean isKnownUnreachable() {
         return !loggedUnreachable.isEmpty();
-    }
-
-    long retryNanos() {
-        return backoff.delayNanos();
     }
 
     private static String describe(Status status) {

@@ -98,9 +98,10 @@ final class OutboundStream {
     /** The last request id that was assigned. Incremented by callers' threads. */
     private final AtomicLong ids = new AtomicLong();
 
-    /** Guarded by this, as is {@code refusal}: callers' threads, the event loop and the timer use both. */
+    /** Guarded by this, like the next two fields: callers' threads, the event loop and the timer use them. */
     private State state = State.HANDSHAKING;
 
+    private boolean wasAccepted;
     private @Nullable String refusal;
     /** Whether the peer has given a sign of life. Set by the event loop and the timer, cleared by the timer. */
     private final AtomicBoolean heard = new AtomicBoolean();
@@ -219,6 +220,10 @@ final class OutboundStream {
 
     synchronized boolean isOpen() {
         return state == State.OPEN;
+    }
+
+    synchronized boolean wasAccepted() {
+        return wasAccepted;
     }
 
     synchronized boolean isEnded() {
@@ -362,6 +367,7 @@ final class OutboundStream {
                 }
                 if (why == null) {
                     state = State.OPEN;
+                    wasAccepted = true;
                 } else {
                     refusal = why;
                 }

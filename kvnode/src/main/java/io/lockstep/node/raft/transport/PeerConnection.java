@@ -176,10 +176,18 @@ final class PeerConnection {
             doublings = Math.min(MAX_DOUBLINGS, doublings + 1);
             return true;
         }
+        ManagedChannel hanging = channel;
         if (isComplete()) {
-            doublings = 0;
+            resetHandshakeTimeout();
+        } else if (hanging != null && phase == Phase.CONNECTING && clock.nanos() - phaseSinceNanos > timeoutNanos) {
+            // gRPC looks the name up again, and abandons the attempt only if the name now leads elsewhere.
+            hanging.resetConnectBackoff();
         }
         return false;
+    }
+
+    void resetHandshakeTimeout() {
+        doublings = 0;
     }
 
     private Phase currentPhase() {

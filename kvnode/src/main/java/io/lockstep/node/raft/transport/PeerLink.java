@@ -216,13 +216,13 @@ final class PeerLink implements OutboundStream.Owner, LinkConnector.Link {
             isWanted = false;
             connector.hurry(nowNanos);
         }
-        if (connector.advanceAddress(nowNanos)) {
+        if (connector.advanceAddress()) {
             endReplacement();
         }
         if (!isClosed && !partition.isActive() && context.handshake().isReady()) {
             connector.openMissing(nowNanos, lostNanos);
         }
-        connector.switchTlsModes();
+        connector.closeUnusable();
         if (isClosed) {
             close(); // the closing thread may have missed a channel that this tick has made
         }

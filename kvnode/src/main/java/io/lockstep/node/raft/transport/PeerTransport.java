@@ -420,6 +420,7 @@ public final class PeerTransport implements AutoCloseable {
                 long peerId = link.peer().memberId();
                 PeerRoute route = members.routeTo(link.peer());
                 link.connector().follow(route, unlistedAddresses(link.peer(), route));
+                link.connector().followInbound(server.hasStreamOf(link.peer()));
                 link.tick(now, timeouts.connectionExtensionNanos(peerId), cpu.extensionNanos(peerId));
             } catch (RuntimeException e) {
                 // A failure in one link must not keep the timer from serving the others.

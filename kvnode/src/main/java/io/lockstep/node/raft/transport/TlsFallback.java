@@ -52,19 +52,17 @@ final class TlsFallback {
     }
 
     /**
-     * Disconnects a connection that uses the wrong mode, so that the next attempt uses the other one. While TLS is
+     * Returns whether a connection uses the wrong mode, and if so, makes its next attempt use the other one. While TLS is
      * optional, that is one that failed to connect. Once TLS is required, it is an unused one without TLS.
      */
-    void switchIfWrong(PeerConnection connection) {
+    boolean switchIfWrong(PeerConnection connection) {
         boolean isWrong = isOptional()
                 ? connection.hasFailed()
                 : isPlain(connection) && connection.streams().isEmpty();
-        if (isWrong) {
-            if (!plain.remove(connection)) {
-                plain.add(connection);
-            }
-            connection.disconnect();
+        if (isWrong && !plain.remove(connection)) {
+            plain.add(connection);
         }
+        return isWrong;
     }
 
     private boolean isOptional() {

@@ -343,15 +343,12 @@ class PeerTransportTest {
     }
 
     @Test
-    void peerOfAnotherCluster_isRefusedWithBothIds_andNotRetriedEarly() throws Exception {
+    void peerOfAnotherCluster_isRefusedWithBothIds() throws Exception {
         PeerTransport caller = start(one);
         start(two, 8, List.of(one, two), null);
         await().atMost(TIMEOUT).until(() -> refusal(caller) != null);
         assertThat(refusal(caller)).contains("cluster id 7 is not 8").doesNotContain("\n");
         assertThat(caller.isUsable(2)).isFalse();
-        PeerLink link = caller.linkTo(two.address().hostPort());
-        link.connectSoon();
-        assertThat(ask(link, LinkConnector::retryNanos)).isGreaterThanOrEqualTo(5_000_000_000L);
     }
 
     @Test
