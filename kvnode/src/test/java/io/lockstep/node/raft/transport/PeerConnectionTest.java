@@ -9,8 +9,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.lockstep.node.base.loops.TestLoops;
 import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.PeerMember;
 import io.lockstep.proto.peer.Lane;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,23 +21,30 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class PeerConnectionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final PeerMember PEER = new PeerMember(2, new PeerAddress("peer", 1, 0));
 
-    private final PeerConnection connection = new PeerConnection(
-            new PeerConnection.Route((peer, plain, monitor) -> new SilentChannel(), TestLoops.CLIENTS),
-            TIMEOUT,
-            Lane.CONTROL);
+    private final PeerConnection.Route route =
+            new PeerConnection.Route((peer, plain, monitor) -> new SilentChannel(), TestLoops.CLIENTS);
+    private final LinkConnections connections = LinkConnections.of(route, route, TIMEOUT);
+    private final PeerConnection connection = connections.control();
     private long nowNanos = System.nanoTime();
     private int lookUps;
 
     @Test
-    void timeout_doublesWithEachAttempt_untilThePeerReturns() throws Exception {
+    void timeout_doublesWithEachAttempt_andIsResetOnceWhenThePeerReturns() throws Exception {
+        LinkConnector connector = new LinkConnector(
+                new IdleLink(PEER, connections),
+                new AddressRotation(List.of(PEER.address())),
+                new TlsFallback(PEER, StrangerAtAddressTest.config(PEER, "127.0.0.1", 7, List.of(PEER))));
         assertThat(secondsUntilItGivesUp()).isBetween(4, 6);
         assertThat(secondsUntilItGivesUp()).isBetween(8, 10);
-        assertThat(secondsUntilItGivesUp()).isBetween(16, 18);
 
-        connection.resetHandshakeTimeout();
-
+        connector.followInbound(true);
         assertThat(secondsUntilItGivesUp()).isBetween(4, 6);
+
+        connector.followInbound(false);
+        connector.followInbound(true);
+        assertThat(secondsUntilItGivesUp()).isBetween(8, 10);
     }
 
     @Test
@@ -46,7 +55,7 @@ class PeerConnectionTest {
     }
 
     private int secondsUntilItGivesUp() throws Exception {
-        connection.channel(new PeerAddress("peer", 1, 0), false);
+        connection.channel(PEER.address(), false);
         int halves = 0;
         while (!connection.givesUpHandshake()) {
             halves++;
@@ -57,6 +66,16 @@ class PeerConnectionTest {
         }
         connection.disconnect();
         return halves / 2;
+    }
+
+    private record IdleLink(PeerMember peer, LinkConnections connections) implements LinkConnector.Link {
+        @Override
+        public OutboundStream newStream(ManagedChannel channel, Lane lane) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void failedToConnect() {}
     }
 
     private final class SilentChannel extends ManagedChannel {

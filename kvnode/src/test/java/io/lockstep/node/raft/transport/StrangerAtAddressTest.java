@@ -153,8 +153,12 @@ class StrangerAtAddressTest {
 
     private static PeerTransport start(PeerMember self, String host, long clusterId, List<PeerMember> members)
             throws RaftStartException {
+        return PeerTransport.start(config(self, host, clusterId, members), guest -> true, TestLoops.CLIENTS);
+    }
+
+    static RaftConfig config(PeerMember self, String host, long clusterId, List<PeerMember> members) {
         InetSocketAddress address = new InetSocketAddress(host, self.address().port());
-        RaftConfig config = new RaftConfig(
+        return new RaftConfig(
                 self,
                 "test",
                 "test",
@@ -163,6 +167,5 @@ class StrangerAtAddressTest {
                 new RaftConfig.Port(address, Optional.empty(), LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(500)),
                 RaftLimits.DEFAULTS);
-        return PeerTransport.start(config, guest -> true, TestLoops.CLIENTS);
     }
 }
