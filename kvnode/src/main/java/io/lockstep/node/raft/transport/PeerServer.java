@@ -20,6 +20,7 @@ import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
+import io.lockstep.proto.peer.Lane;
 import io.lockstep.proto.peer.PeerGrpc;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,8 +166,17 @@ final class PeerServer implements AutoCloseable {
 
     /** Returns for how long no data has arrived on the streams that a peer has opened; empty if there are none. */
     OptionalLong silentNanos(long memberId) {
+        return silentNanos(stream -> stream.from().memberId() == memberId);
+    }
+
+    /** Returns the same for one lane. */
+    OptionalLong silentNanos(long memberId, Lane lane) {
+        return silentNanos(stream -> stream.from().memberId() == memberId && stream.lane() == lane);
+    }
+
+    private OptionalLong silentNanos(Predicate<InboundStream> counts) {
         return acceptedStreams.entrySet().stream()
-                .filter(stream -> stream.getKey().from().memberId() == memberId)
+                .filter(stream -> counts.test(stream.getKey()))
                 .mapToLong(stream -> System.nanoTime() - stream.getValue().arrivedNanos())
                 .min();
     }

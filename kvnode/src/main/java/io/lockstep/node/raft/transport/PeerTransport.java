@@ -252,6 +252,11 @@ public final class PeerTransport implements AutoCloseable {
                 : Long.MAX_VALUE;
     }
 
+    /** Like {@link #silentNanos}, but only for the lane on which the peer forwards writes. */
+    public long callSilenceNanos(long memberId) {
+        return server.silentNanos(memberId, Lane.CALLS).orElse(Long.MAX_VALUE);
+    }
+
     /** Returns for how long a large request of this member has been arriving at a peer; 0 if there is none. */
     public long transferNanos() {
         return linksByMember.values().stream()
