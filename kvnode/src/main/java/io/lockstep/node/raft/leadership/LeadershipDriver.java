@@ -56,6 +56,8 @@ public final class LeadershipDriver {
     private volatile boolean isStopping;
     /** Written by the watchdog, read by the thread that closes the group. */
     private volatile boolean lacksSuccessor;
+    /** Written by the watchdog, read by the thread that expires leases. */
+    private volatile boolean delaysExpiries;
     /** Whether JRaft has yet to answer a transfer. Set by the watchdog, cleared by the failover's thread. */
     private volatile boolean isCalling;
 
@@ -94,6 +96,14 @@ public final class LeadershipDriver {
 
     public LatencyMonitor latencies() {
         return latencies;
+    }
+
+    /**
+     * Whether no lease should expire now, because the followers seem unable to forward renewals to this leader. It then
+     * either hears from them soon, or hands over.
+     */
+    public boolean delaysExpiries() {
+        return delaysExpiries;
     }
 
     /** Orders other members, by id, from the worst successor of this leader to the best. */
@@ -208,6 +218,7 @@ public final class LeadershipDriver {
         // Once this process has ended, the others elect a leader sooner than JRaft gives up a transfer.
         boolean hasLostTarget = seen.self().role() != Role.LEADS && lastTarget != 0 && !seen.reaches(lastTarget);
         lacksSuccessor = isStopping && (seen.otherVoters().isEmpty() || !seen.reachesMajority() || hasLostTarget);
+        delaysExpiries = decision.delaysExpiries();
         observer.exchangeReports(node, decision);
         followStall(decision);
         followReplication(decision.replication());

@@ -20,6 +20,8 @@ record LeadershipLog(RaftConfig config) {
             case STALL -> "this member is stalled";
             case DAMAGE -> "this member's state is damaged";
             case OPERATOR -> "an operator has asked for it";
+            case UNREACHABLE ->
+                "the other members can't connect to this member; check that its peer port is open to them";
             case LOST_REPLICATOR -> "replication to a member has died";
             case LAGGING -> "this member's work lags";
             case SLOW -> "it would commit faster";

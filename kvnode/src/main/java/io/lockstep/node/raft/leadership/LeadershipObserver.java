@@ -47,12 +47,13 @@ final class LeadershipObserver {
     private final PeerTransport transport;
     private final LatencyMonitor latencies;
     private final PeerHealth health;
+    private final CallbackProbe callbacks;
     private final LongStepDetector longApply;
     private final Map<Work, ProgressMonitor> monitors = new EnumMap<>(Work.class);
     private final Map<Work, Level> levels = new EnumMap<>(Work.class);
     /** The members that have reported a loss. Added by event loops, removed by the watchdog. */
     private final Set<Long> lossReporters = ConcurrentHashMap.newKeySet();
-    /** Written by the failover's thread, read by the watchdog. */
+    /** Written by the failover's thread, read by the watchdog and by event loops. */
     private volatile RaftMembers configuration = new RaftMembers(Set.of(), Set.of());
 
     LeadershipObserver(GroupContext context, PeerTransport transport, LatencyMonitor latencies) {
@@ -62,6 +63,7 @@ final class LeadershipObserver {
         this.longApply = new LongStepDetector(context.view().applying());
         // Use the client event loops, because those of the peer port may be waiting for JRaft's lock.
         this.health = new PeerHealth(transport.clientCalls(), context.config().deadPeerTimeout());
+        this.callbacks = new CallbackProbe(transport, context.config().deadPeerTimeout(), this::reachesMajorityWithout);
         transport.calls().handle(PeerHealth.KIND, (from, payload) -> health.answer());
         transport.calls().handle(LOSS_KIND, (from, payload) -> {
             context.view().members().find(from).ifPresent(member -> lossReporters.add(from));
@@ -106,12 +108,19 @@ final class LeadershipObserver {
                         progress(id, known.voters().contains(member.address())),
                         fitness(id),
                         health.of(id),
-                        latencies.linksOf(id)));
+                        latencies.linksOf(id),
+                        callbacks.of(id)));
             }
         }
         boolean votes = known.voters().contains(context.config().me().address());
         var self = new Observation.Self(
-                role, node.term(), votes, node.durableIndex(), context.state().isDamaged(), levels);
+                role,
+                node.term(),
+                votes,
+                node.durableIndex(),
+                context.state().isDamaged(),
+                levels,
+                transport.timeouts().majoritySilenceNanos());
         return new Observation(self, peers, lossyLinks, wishes);
     }
 
@@ -122,6 +131,9 @@ final class LeadershipObserver {
             health.ask(otherVoters());
         } else {
             health.forget();
+        }
+        if (decision.asksForCallbacks()) {
+            callbacks.ask(otherVoters());
         }
         latencies.tick(() -> new LatencyMonitor.LocalState(
                 node.log(),
@@ -170,6 +182,15 @@ final class LeadershipObserver {
         transport.calls().notify(memberId, LOSS_KIND, ByteString.EMPTY);
         transport.clientCalls().notify(memberId, LOSS_KIND, ByteString.EMPTY);
         return true;
+    }
+
+    /** Any thread may call this. */
+    private boolean reachesMajorityWithout(long memberId) {
+        List<Long> others = otherVoters();
+        long reached = others.stream()
+                .filter(voter -> voter != memberId && transport.isUsable(voter))
+                .count();
+        return 2 * (reached + 1) > others.size() + 1;
     }
 
     private List<Long> otherVoters() {

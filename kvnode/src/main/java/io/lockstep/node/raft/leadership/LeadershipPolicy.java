@@ -1,6 +1,7 @@
 package io.lockstep.node.raft.leadership;
 
 import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.leadership.InboundSilenceRule.Reachability;
 import io.lockstep.node.raft.leadership.Observation.Health;
 import io.lockstep.node.raft.leadership.Observation.Peer;
 import io.lockstep.node.raft.leadership.Observation.Role;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * timeout later it <i>falls silent</i>: it stops sending entries and heartbeats, which makes the other members elect a
  * new leader.
  *
+ * <p>An unreachable member asks for no votes either, for as long as another voter could win without it. Its own
+ * connections work, so it could otherwise win back the leadership that it has just transferred.
+ *
  * <p>This class has no clock, threads or I/O. {@link LeadershipDriver} calls it, and {@code LeadershipSimulationTest}
  * tests it under combinations of two faults.
  */
@@ -61,6 +65,11 @@ final class LeadershipPolicy {
         DAMAGE(3),
         /** Requested by an operator, who has named the target. The target need not be healthy. */
         OPERATOR(0),
+        /**
+         * Too few voters can call this member ({@link InboundSilenceRule}). They can't ask for its vote either, so the
+         * target must be able to win without it.
+         */
+        UNREACHABLE(3),
         /** JRaft sends nothing to a peer that lacks entries ({@link ReplicationWatchdog}). */
         LOST_REPLICATOR(3),
         /** This member's work makes progress, but repeatedly takes too long ({@link StallRules}). */
@@ -84,6 +93,8 @@ final class LeadershipPolicy {
     /**
      * @param health what this member reports to the others
      * @param asksHealth whether the next observations need the others' reports
+     * @param asksForCallbacks whether the next observations need a call from each other voter
+     * @param delaysExpiries whether renewals may be failing to arrive, for a cause that a transfer will soon remove
      * @param newLosses the members whose links are newly known to lose large packets
      */
     record Decision(
@@ -94,6 +105,8 @@ final class LeadershipPolicy {
             ReplicationWatchdog.Verdict replication,
             Health health,
             boolean asksHealth,
+            boolean asksForCallbacks,
+            boolean delaysExpiries,
             List<Long> newLosses) {}
 
     private static final long MIN_REPLICATION_TIMEOUT_NANOS =
@@ -105,6 +118,7 @@ final class LeadershipPolicy {
     private final long timeoutNanos;
     private final PacketLossRule packetLoss;
     private final ReplicationWatchdog watchdog;
+    private final InboundSilenceRule inboundSilence = new InboundSilenceRule();
 
     private Verdict stall = Verdict.HEALTHY;
     /** The last time at which no stall called for a transfer. */
@@ -130,8 +144,8 @@ final class LeadershipPolicy {
                 .toList();
         List<Peer> voters = seen.otherVoters();
         Map<Work, Level> levels = levels(seen, voters);
-        stall = StallRules.judge(
-                stall, levels, new Voters(voters.size() + (self.votes() ? 1 : 0), countElectors(voters, nowNanos)));
+        int electors = countElectors(voters, nowNanos);
+        stall = StallRules.judge(stall, levels, new Voters(seen.voters(), electors));
         if (stall.abstains() && levels.get(Work.REPLICATION) == Level.OVERDUE) {
             packetLoss.onYield(nowNanos);
         }
@@ -140,17 +154,27 @@ final class LeadershipPolicy {
                 leads ? seen.peers().stream().map(Peer::progress).toList() : List.of();
         ReplicationWatchdog.Verdict replication = watchdog.check(nowNanos, leads, self.lastIndex(), followers);
 
-        Set<Reason> reasons = reasons(seen, replication);
+        Reachability inbound = inboundSilence.tick(seen, nowNanos);
+        boolean isUnreachable = inbound == Reachability.UNREACHABLE;
+        boolean isSuspect = isUnreachable || inbound == Reachability.SUSPECT;
+        boolean hasSuccessor = isSuspect
+                && 2 * electors > seen.voters()
+                && target(Reason.UNREACHABLE, seen, nowNanos).isPresent();
+
+        Set<Reason> reasons = reasons(seen, replication, isUnreachable && hasSuccessor);
         Health working = self.isDamaged() ? Health.DAMAGED : Health.HEALTHY;
-        Health health = levels.values().stream().allMatch(Level.HEALTHY::equals) ? working : Health.UNFIT;
+        Health health =
+                !isUnreachable && levels.values().stream().allMatch(Level.HEALTHY::equals) ? working : Health.UNFIT;
         return new Decision(
                 self.role() == Role.LEADS ? startTransfer(reasons, seen, nowNanos) : null,
                 stall,
-                stall.abstains() || packetLoss.hasJustYielded(nowNanos),
+                stall.abstains() || packetLoss.hasJustYielded(nowNanos) || reasons.contains(Reason.UNREACHABLE),
                 stall.abstains() && nowNanos - contentNanos > timeoutNanos,
                 replication,
                 health,
-                health != Health.HEALTHY || !reasons.isEmpty(),
+                health != Health.HEALTHY || !reasons.isEmpty() || isSuspect,
+                inbound != Reachability.REACHABLE,
+                hasSuccessor,
                 newLosses);
     }
 
@@ -185,7 +209,7 @@ final class LeadershipPolicy {
         return levels;
     }
 
-    private Set<Reason> reasons(Observation seen, ReplicationWatchdog.Verdict replication) {
+    private Set<Reason> reasons(Observation seen, ReplicationWatchdog.Verdict replication, boolean isUnreachable) {
         Set<Reason> reasons = EnumSet.noneOf(Reason.class);
         reasons.addAll(seen.wishes().keySet());
         if (stall.handsOver()) {
@@ -193,6 +217,9 @@ final class LeadershipPolicy {
         }
         if (seen.self().isDamaged()) {
             reasons.add(Reason.DAMAGE);
+        }
+        if (isUnreachable) {
+            reasons.add(Reason.UNREACHABLE);
         }
         if (replication instanceof ReplicationWatchdog.Verdict.HandOver) {
             reasons.add(Reason.LOST_REPLICATOR);
@@ -219,6 +246,7 @@ final class LeadershipPolicy {
             case REMOVAL, OPERATOR -> Optional.of(wished);
             case STOP -> fittest(seen, peer -> seen.reachesMajority());
             case STALL, DAMAGE, LOST_REPLICATOR, LAGGING -> fittest(seen, isFit);
+            case UNREACHABLE -> fittest(seen, isFit.and(peer -> peer.calls().reachMajority()));
             case SLOW -> fittest(seen, isFit.and(peer -> peer.id() == wished));
         };
     }

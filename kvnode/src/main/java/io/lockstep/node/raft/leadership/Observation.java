@@ -24,12 +24,22 @@ record Observation(Self self, List<Peer> peers, Set<Long> lossyLinks, Map<Reason
         TRANSFERS
     }
 
-    /** @param levels the progress of this member's own work */
-    record Self(Role role, long term, boolean votes, long lastIndex, boolean isDamaged, Map<Work, Level> levels) {}
+    /**
+     * @param levels the progress of this member's own work
+     * @param majoritySilenceNanos how long a leader now waits for a silent majority
+     */
+    record Self(
+            Role role,
+            long term,
+            boolean votes,
+            long lastIndex,
+            boolean isDamaged,
+            Map<Work, Level> levels,
+            long majoritySilenceNanos) {}
 
     /** What a member reports about itself. */
     enum Health {
-        /** The member's work is slow, or the member has not responded. */
+        /** The member's work is slow, too few voters can call it, or it has not responded. */
         UNFIT,
         /** The member's state is damaged. It counts towards a majority, but should not become the leader. */
         DAMAGED,
@@ -37,11 +47,19 @@ record Observation(Self self, List<Peer> peers, Set<Long> lossyLinks, Map<Reason
     }
 
     /**
+     * What is known about the calls that a peer makes on its own connections.
+     *
+     * @param silentNanos for how long none has arrived here
+     * @param reachMajority whether they reach a majority without this member, according to the peer's last response
+     */
+    record Calls(long silentNanos, boolean reachMajority) {}
+
+    /**
      * @param health the health that the peer has just reported. Peers are asked only while the policy's last decision
      *     requires it
      * @param links the voters that the peer can reach, according to the last round of latency measurements
      */
-    record Peer(PeerProgress progress, Fitness fitness, Health health, Set<Long> links) {
+    record Peer(PeerProgress progress, Fitness fitness, Health health, Set<Long> links, Calls calls) {
         boolean isHealthy() {
             return health == Health.HEALTHY;
         }

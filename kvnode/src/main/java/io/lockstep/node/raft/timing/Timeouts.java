@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
  * a follower         its leader             1 s       lost CPU time at either end (3 s), or link congestion (15 s)
  * a leader           a majority             0.9 s     lost CPU time of any voter (3 s), or congestion of a link that
  *                                                     the majority depends on (15 s)
+ * a leader           a majority's calls     1 s       the same
  * a leader           a leadership transfer  1 s       nothing, because the leader accepts no writes during a transfer
  * a stopping leader  its successor          1 s       lost CPU time of any voter (3 s)
  * a candidate        an election            1 to 8 s  terms without a winner, and the time needed to write its vote

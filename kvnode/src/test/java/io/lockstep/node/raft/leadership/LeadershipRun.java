@@ -146,7 +146,10 @@ final class LeadershipRun {
     }
 
     private boolean isCutFromAny(int id, List<Integer> others) {
-        return others.stream().anyMatch(other -> cluster.isCut(id, other, cluster.now));
+        return others.stream()
+                .anyMatch(other -> cluster.isCut(id, other, cluster.now)
+                        || cluster.isBlocked(id, other, cluster.now)
+                        || cluster.isBlocked(other, id, cluster.now));
     }
 
     private boolean isHealthy(int id) {

@@ -87,6 +87,35 @@ class LeadershipSimulationTest {
                 .allMatch(run -> run.term() <= 3);
     }
 
+    @Test
+    void leader_whosePortIsBlocked_handsOverOnce() {
+        SimulatedFault blocked = fault(Kind.BLOCKED_PORT, 1, 0, 2_000, NEVER);
+        assertThat(List.of(runs(3, blocked), runs(5, blocked, fault(Kind.CRASH, 2, 0, 1_000, NEVER))))
+                .allSatisfy(runs -> assertThat(runs).allMatch(run -> run.outageMillis <= 2_000 && run.term() == 2));
+    }
+
+    @Test
+    void leader_thatAMinorityCannotDial_keepsLeading() {
+        SimulatedFault one = fault(Kind.BLOCKED_DIAL, 1, 2, 1_000, NEVER);
+        assertThat(runs(3, one)).allMatch(run -> run.term() == 1);
+        assertThat(runs(5, one, fault(Kind.BLOCKED_DIAL, 1, 3, 1_000, NEVER))).allMatch(run -> run.term() == 1);
+    }
+
+    @Test
+    void leader_whosePortIsBlocked_keepsLeadingIfNobodyElseCanWin() {
+        SimulatedFault blocked = fault(Kind.BLOCKED_PORT, 1, 0, 3_000, NEVER);
+        assertThat(runs(3, blocked, fault(Kind.CRASH, 2, 0, 3_000, NEVER))).allMatch(run -> run.term() == 1);
+        assertThat(runs(3, blocked, fault(Kind.CUT_LINK, 2, 3, 1_000, NEVER))).allMatch(run -> run.term() == 1);
+    }
+
+    @Test
+    void formerLeader_whosePortIsBlocked_asksForNoVotesUntilItIsOpen() {
+        assertThat(runs(3, fault(Kind.BLOCKED_PORT, 1, 0, 1_000, NEVER)))
+                .allMatch(run -> run.cluster.member(1).asksForNoVotes());
+        assertThat(runs(3, fault(Kind.BLOCKED_PORT, 1, 0, 1_000, 5_000)))
+                .noneMatch(run -> run.cluster.member(1).asksForNoVotes());
+    }
+
     private static SimulatedFault fault(Kind kind, int member, int other, long fromMillis, long untilMillis) {
         return new SimulatedFault(kind, member, other, fromMillis, untilMillis);
     }

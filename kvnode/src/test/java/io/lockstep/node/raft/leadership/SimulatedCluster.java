@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /** The clock, the network and the faults of some voters and one learner. Times are in milliseconds. */
 final class SimulatedCluster {
@@ -33,6 +34,9 @@ final class SimulatedCluster {
     /** What the members did, for the message of a failed test. */
     final List<String> history = new ArrayList<>();
 
+    /** Whether the followers have no writes to forward, so that they call the leader only if it asks them to. */
+    final boolean isIdle;
+
     long now;
     long committedAt;
 
@@ -45,6 +49,7 @@ final class SimulatedCluster {
         this.random = new SplittableRandom(seed);
         this.voters = voters;
         this.faults = faults;
+        this.isIdle = seed % 4 == 3;
         this.resumeDelays = random.ints(Channel.values().length, 0, 5).toArray();
         this.thinPeriod = random.nextInt(1_500, 4_000);
         for (int id = 1; id <= voters + 1; id++) {
@@ -93,7 +98,15 @@ final class SimulatedCluster {
         });
     }
 
+    /** Sends a request, on a connection that the sender has opened. */
     void send(int from, int to, Channel channel, Runnable delivery) {
+        if (!isBlocked(from, to, now)) {
+            respond(from, to, channel, delivery);
+        }
+    }
+
+    /** Sends a response, on the connection of its request. */
+    void respond(int from, int to, Channel channel, Runnable delivery) {
         boolean isTooLarge = channel == Channel.DATA && (has(Kind.WRONG_MTU, from) || has(Kind.WRONG_MTU, to));
         if (isTooLarge || isCut(from, to, now)) {
             return;
@@ -151,10 +164,32 @@ final class SimulatedCluster {
                 || hadLink(Kind.CUT_LINK, one, other, time);
     }
 
+    /** Whether a firewall blocks the connections that one member opens to another. */
+    boolean isBlocked(int from, int to, long time) {
+        for (SimulatedFault fault : faults) {
+            boolean hits =
+                    fault.kind() == Kind.BLOCKED_PORT || (fault.kind() == Kind.BLOCKED_DIAL && fault.other() == from);
+            if (hits && fault.member() == to && fault.isOn(time)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether a member still has a connection to a peer, which it drops after a silence. */
     boolean isConnected(int member, int peer) {
-        long before = now - DEAD_PEER_MILLIS;
-        boolean isSilent = isCut(member, peer, now) || has(Kind.PAUSE, peer);
-        return !member(peer).isDown && !(isSilent && (isCut(member, peer, before) || had(Kind.PAUSE, peer, before)));
+        return !member(peer).isDown && !(isSilent(member, peer, now) && isSilent(member, peer, now - DEAD_PEER_MILLIS));
+    }
+
+    private boolean isSilent(int member, int peer, long time) {
+        return isCut(member, peer, time) || isBlocked(member, peer, time) || had(Kind.PAUSE, peer, time);
+    }
+
+    /** Whether the writes of a majority's clients can reach this member. */
+    boolean isCalledByMajority(int id) {
+        long blocked = IntStream.of(member(id).otherVoterIds)
+                .filter(voter -> isBlocked(voter, id, now))
+                .count();
+        return 2 * (voters - blocked) > voters;
     }
 }

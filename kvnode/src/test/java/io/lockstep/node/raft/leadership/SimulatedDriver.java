@@ -45,6 +45,8 @@ final class SimulatedDriver {
 
     private final long[] askedAt;
 
+    private final long[] calledAt;
+    private final boolean[] reachesMajority;
     private final long[] reachedAt;
     private final boolean[] canLead;
     private final List<Set<Long>> links;
@@ -59,6 +61,8 @@ final class SimulatedDriver {
         this.raft = raft;
         this.reports = new Health[cluster.voters + 2];
         this.askedAt = new long[cluster.voters + 2];
+        this.calledAt = new long[cluster.voters + 2];
+        this.reachesMajority = new boolean[cluster.voters + 2];
         this.reachedAt = new long[cluster.voters + 2];
         this.canLead = new boolean[cluster.voters + 2];
         this.links = new ArrayList<>(Collections.nCopies(cluster.voters + 2, Set.of()));
@@ -129,6 +133,9 @@ final class SimulatedDriver {
         if (decision.asksHealth()) {
             Arrays.stream(self.otherVoterIds).forEach(this::askHealth);
         }
+        if (decision.asksForCallbacks()) {
+            Arrays.stream(self.otherVoterIds).forEach(this::askForCallback);
+        }
         Transfer transfer = decision.transfer();
         if (transfer != null && appliedTerm == raft.term) {
             start(transfer);
@@ -157,11 +164,26 @@ final class SimulatedDriver {
         long sentAt = cluster.now;
         cluster.send(self.id, voter, Channel.CONTROL, () -> {
             Health answer = cluster.member(voter).driver.health;
-            cluster.send(voter, self.id, Channel.CONTROL, () -> {
+            cluster.respond(voter, self.id, Channel.CONTROL, () -> {
                 reports[voter] = answer;
                 askedAt[voter] = sentAt;
             });
         });
+    }
+
+    private void askForCallback(int voter) {
+        cluster.send(self.id, voter, Channel.CONTROL, () -> {
+            long reached = Arrays.stream(cluster.member(voter).otherVoterIds)
+                    .filter(other -> other != self.id && cluster.isConnected(voter, other))
+                    .count();
+            cluster.send(voter, self.id, Channel.CONTROL, () -> onCall(voter));
+            cluster.respond(
+                    voter, self.id, Channel.CONTROL, () -> reachesMajority[voter] = 2 * (reached + 1) > cluster.voters);
+        });
+    }
+
+    void onCall(int from) {
+        calledAt[from] = cluster.now;
     }
 
     private Observation observe() {
@@ -178,7 +200,13 @@ final class SimulatedDriver {
         }
         boolean isDamaged = cluster.has(Kind.DAMAGE, self.id);
         var own = new Observation.Self(
-                raft.role(), raft.term, self.id <= cluster.voters, raft.position, isDamaged, levels);
+                raft.role(),
+                raft.term,
+                self.id <= cluster.voters,
+                raft.position,
+                isDamaged,
+                levels,
+                self.timeouts.majoritySilenceNanos());
         return new Observation(own, peers, lossyLinks, wishes);
     }
 
@@ -196,6 +224,7 @@ final class SimulatedDriver {
         boolean keepsUp = raft.position - matched <= 3 && self.answers(id);
         var fitness = new Fitness(keepsUp, canLead[id], !self.reportsShortage(id), 60, matched);
         boolean hasReported = askedAt[id] >= Math.max(asksSince, cluster.now - 2_000);
-        return new Peer(progress, fitness, hasReported ? reports[id] : Health.UNFIT, links.get(id));
+        var calls = new Observation.Calls((cluster.now - calledAt[id]) * MILLI, reachesMajority[id]);
+        return new Peer(progress, fitness, hasReported ? reports[id] : Health.UNFIT, links.get(id), calls);
     }
 }

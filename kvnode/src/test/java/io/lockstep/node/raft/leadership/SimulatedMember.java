@@ -82,7 +82,7 @@ final class SimulatedMember implements Timeouts.Signals {
         cluster.note(id, "ends");
         isDown = true;
         for (SimulatedMember peer : cluster.members) {
-            if (!cluster.isCut(id, peer.id, cluster.now)) {
+            if (!cluster.isCut(id, peer.id, cluster.now) && !cluster.isBlocked(peer.id, id, cluster.now)) {
                 peer.after(cluster.random.nextInt(2, 10), () -> peer.onLost(id));
             }
         }
@@ -129,17 +129,18 @@ final class SimulatedMember implements Timeouts.Signals {
         asFollower.get(from).onLeadershipEnded(cluster.nanos());
     }
 
-    /** A follower's clients keep writing, and whoever receives those writes acknowledges their bytes. */
+    /** Unless the cluster is idle, a follower's clients keep writing, and whoever receives those writes acknowledges their bytes. */
     private void forwardWrite() {
         after(100, this::forwardWrite);
         int to = raft.leaderId;
-        if (to == 0 || to == id) {
+        if (to == 0 || to == id || cluster.isIdle) {
             return;
         }
         cluster.send(id, to, Channel.DATA, () -> {
+            cluster.member(to).driver.onCall(id);
             boolean leads = cluster.member(to).raft.role() == Observation.Role.LEADS;
             if (!cluster.member(to).isSilent()) {
-                cluster.send(to, id, Channel.DATA, () -> {
+                cluster.respond(to, id, Channel.DATA, () -> {
                     if (!leads) {
                         asFollower.get(to).onLeadershipEnded(cluster.nanos());
                     }

@@ -126,7 +126,7 @@ final class SimulatedRaft {
                                 ? peer.raft.grantsPreVote(id, ownTerm, ownPosition)
                                 : peer.raft.grantsVote(id, ownTerm, ownPosition);
                         long itsTerm = peer.raft.term;
-                        cluster.send(voter, id, Channel.CONTROL, () -> {
+                        cluster.respond(voter, id, Channel.CONTROL, () -> {
                             if (isCurrent(ownTerm, itsTerm) && granted) {
                                 onGrant(voter, isPreVote);
                             }
@@ -249,7 +249,7 @@ final class SimulatedRaft {
             peer.onAppend(id, sentTerm, channel);
             boolean isStored = peer.raft.onAppend(id, sentTerm, channel == Channel.DATA ? sentPosition : 0);
             long itsTerm = peer.raft.term;
-            cluster.send(to, id, channel, () -> {
+            cluster.respond(to, id, channel, () -> {
                 self.onAppendResponse(to, channel);
                 if (isCurrent(sentTerm, itsTerm)
                         && leads()
@@ -288,7 +288,7 @@ final class SimulatedRaft {
                         .count())) {
             committed = itsPosition;
             boolean isApplied = !cluster.has(Kind.HUNG_DISK, id) && !cluster.has(Kind.STUCK_APPLY, id);
-            cluster.committedAt = isApplied ? cluster.now : cluster.committedAt;
+            cluster.committedAt = isApplied && cluster.isCalledByMajority(id) ? cluster.now : cluster.committedAt;
             self.onCommit(isApplied);
         }
         if (state == State.TRANSFERRING && peer == transferee && matched[peer] >= position) {
