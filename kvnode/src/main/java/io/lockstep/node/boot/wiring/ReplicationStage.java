@@ -9,6 +9,8 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.datadir.directory.RaftStateMachineAdapter;
 import io.lockstep.node.datadir.identity.BootstrapMarkerFile;
 import io.lockstep.node.datadir.identity.NodeIdentity;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.RaftCallbacks;
 import io.lockstep.node.raft.RaftStartException;
@@ -40,6 +42,7 @@ import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.site.SiteRecord;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The second stage of a node's start: the write path, the read gate, lease expiry, and the Raft group below them. */
 final class ReplicationStage {
@@ -116,8 +119,8 @@ final class ReplicationStage {
                 completionExecutors.pool(), completionExecutors::forCurrentThread, context.admission());
         submitter = new SiteFencedSubmitter(memberId, proposer, ackTracker, storage.state, leadershipGuard);
 
-        expirer =
-                new LeaseExpirer(storage.leaseClock, this::leadershipOfAllSites, gate::awaitCluster, proposer::propose);
+        expirer = new LeaseExpirer(
+                storage.leaseClock, this::leadershipOfAllSites, this::confirmExpiries, proposer::propose);
 
         storage.events.connect(new ApplyEventDispatcher.Calls(proposer, gate, this::onView));
         gate.onPublished(new ReadPosition(storage.state.appliedIndex(), storage.state.revision()));
@@ -214,6 +217,13 @@ final class ReplicationStage {
         return site.record().getRole() == SiteRecord.Role.LEADS
                 ? groupAdapter.leadership()
                 : ReplicatedLog.Leadership.NONE;
+    }
+
+    /** A leader that may be missing renewals confirms nothing, and the expirer asks again at its next tick. */
+    private CompletableFuture<?> confirmExpiries(long deadlineNanos) {
+        return group.transfers().delaysExpiries()
+                ? CompletableFuture.failedFuture(new KvException.Failed(KvError.LEADER_CHANGED))
+                : gate.awaitCluster(deadlineNanos);
     }
 
     /** Whether this node leads its cluster, and its cluster is the leading site. */
