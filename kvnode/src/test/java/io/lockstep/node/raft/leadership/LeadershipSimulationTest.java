@@ -59,6 +59,12 @@ class LeadershipSimulationTest {
     }
 
     @Test
+    void transfer_toAVoterWhoseDiskHangsAsItArrives_costsAnElection() {
+        assertThat(runs(3, fault(Kind.HUNG_DISK, 2, 0, 2_055, NEVER), fault(Kind.OPERATOR, 1, 2, 2_054, NEVER)))
+                .allMatch(run -> run.term() > 2 && run.outageMillis <= 3_000);
+    }
+
+    @Test
     void leader_thatHasLostAReplicator_skipsAStalledVoter() {
         assertThat(runs(
                         5,

@@ -293,14 +293,25 @@ final class SimulatedRaft {
         }
         if (state == State.TRANSFERRING && peer == transferee && matched[peer] >= position) {
             transferee = 0;
-            long sentTerm = term;
-            SimulatedMember target = cluster.member(peer);
-            cluster.send(id, peer, Channel.CONTROL, () -> {
-                if (!target.asksForNoVotes() && target.raft.term == sentTerm) {
-                    target.raft.standForElection();
-                }
-            });
+            sendTimeoutNow(peer);
         }
+    }
+
+    /** The target responds with the next term before it writes that term, so even one with a hung disk deposes the leader. */
+    private void sendTimeoutNow(int to) {
+        long sentTerm = term;
+        SimulatedMember target = cluster.member(to);
+        cluster.send(id, to, Channel.CONTROL, () -> {
+            if (target.asksForNoVotes()) {
+                return;
+            }
+            boolean accepts = target.raft.term == sentTerm && target.raft.state == State.FOLLOWER;
+            long itsTerm = target.raft.term + (accepts ? 1 : 0);
+            cluster.respond(to, id, Channel.CONTROL, () -> isCurrent(sentTerm, itsTerm));
+            if (accepts) {
+                target.raft.standForElection();
+            }
+        });
     }
 
     void transferTo(int target) {
