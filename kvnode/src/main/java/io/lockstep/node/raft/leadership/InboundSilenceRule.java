@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Rule.</b> The leader counts the voters that it reaches, and whose calls have recently arrived. If they are no
  * majority, even together with the leader, it asks all voters to call back, because they may merely be idle. It is
- * unreachable if it still lacks that majority after the time for which it would wait for responses to its heartbeats.
- * The time starts at the first request, so followers that have yet to connect to a new leader get all of it.
+ * unreachable if it still lacks that majority after a timeout. The timeout starts at the first request, so
+ * followers that have yet to connect to a new leader get all of it.
  *
  * <p>A member remains unreachable until the calls of a majority arrive, also after it has stopped leading.
  *
@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class InboundSilenceRule {
     /** A voter's calls count as recent for this long. The shortest lease must outlast this, and a few ticks more. */
     private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /** Members of 0.8.0 do not call back, but they ask for the latencies once a second. */
-    private static final long MIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     enum Reachability {
         REACHABLE,
@@ -49,8 +46,7 @@ final class InboundSilenceRule {
             askedNanos = nowNanos;
             verdict = Reachability.QUIET;
         } else if (!wasUnreachable) {
-            long timeoutNanos = Math.max(MIN_TIMEOUT_NANOS, seen.self().majoritySilenceNanos());
-            verdict = waitedNanos >= timeoutNanos ? Reachability.UNREACHABLE : Reachability.SUSPECT;
+            verdict = waitedNanos >= seen.self().callbackNanos() ? Reachability.UNREACHABLE : Reachability.SUSPECT;
         }
         return verdict;
     }

@@ -120,7 +120,7 @@ final class LeadershipObserver {
                 node.durableIndex(),
                 context.state().isDamaged(),
                 levels,
-                transport.timeouts().majoritySilenceNanos());
+                transport.timeouts().callbackNanos());
         return new Observation(self, peers, lossyLinks, wishes);
     }
 

@@ -26,7 +26,7 @@ record Observation(Self self, List<Peer> peers, Set<Long> lossyLinks, Map<Reason
 
     /**
      * @param levels the progress of this member's own work
-     * @param majoritySilenceNanos how long a leader now waits for a silent majority
+     * @param callbackNanos how long a leader now waits for the voters to call back
      */
     record Self(
             Role role,
@@ -35,7 +35,7 @@ record Observation(Self self, List<Peer> peers, Set<Long> lossyLinks, Map<Reason
             long lastIndex,
             boolean isDamaged,
             Map<Work, Level> levels,
-            long majoritySilenceNanos) {}
+            long callbackNanos) {}
 
     /** What a member reports about itself. */
     enum Health {

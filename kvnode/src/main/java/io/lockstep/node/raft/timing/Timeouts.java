@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * a follower         its leader             1 s       lost CPU time at either end (3 s), or link congestion (15 s)
  * a leader           a majority             0.9 s     lost CPU time of any voter (3 s), or congestion of a link that
  *                                                     the majority depends on (15 s)
- * a leader           a majority's calls     1 s       the same
+ * a leader           a majority's calls     1 s       lost CPU time of any voter (3 s), or congestion of any link (3 s)
  * a leader           a leadership transfer  1 s       nothing, because the leader accepts no writes during a transfer
  * a stopping leader  its successor          1 s       lost CPU time of any voter (3 s)
  * a candidate        an election            1 to 8 s  terms without a winner, and the time needed to write its vote
@@ -38,6 +38,9 @@ public final class Timeouts {
     private static final long MAX_ELECTION_MILLIS = 8_000;
 
     private static final int MAX_DOUBLINGS = 8;
+
+    /** Members of 0.8.0 do not call back, but they ask for the latencies once a second. */
+    private static final long MIN_CALLBACK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What this member knows about its peers now. */
     public interface Signals {
@@ -96,6 +99,15 @@ public final class Timeouts {
         }
         long forCongestion = congested > 0 && 2 * alive > voters.size() + 1 ? congestedHeartbeatNanos() : 0;
         return timeoutNanos * 9 / 10 + Math.max(lostByAnyVoterNanos(), forCongestion);
+    }
+
+    /** How long a leader waits for a majority to call back, before it concludes that they can't connect to it. */
+    public long callbackNanos() {
+        long extension = 0;
+        for (long voter : signals.otherVoters()) {
+            extension = Math.max(extension, connectionExtensionNanos(voter));
+        }
+        return Math.max(MIN_CALLBACK_NANOS, timeoutNanos) + extension;
     }
 
     /** How long a leader that stops waits until another one leads. */

@@ -206,7 +206,7 @@ final class SimulatedDriver {
                 raft.position,
                 isDamaged,
                 levels,
-                self.timeouts.majoritySilenceNanos());
+                self.timeouts.callbackNanos());
         return new Observation(own, peers, lossyLinks, wishes);
     }
 
