@@ -359,6 +359,12 @@ public final class PeerTransport implements AutoCloseable {
         return link != null && link.isUsable();
     }
 
+    /** Whether the peer has accepted every lane. */
+    public boolean isComplete(long memberId) {
+        PeerLink link = linksByMember.get(memberId);
+        return link != null && link.isComplete();
+    }
+
     /** See {@link PacketLossDetector#pollLost}. */
     public boolean pollLostLargePackets(long memberId) {
         PeerLink link = linksByMember.get(memberId);
