@@ -398,15 +398,27 @@ public final class PeerTransport implements AutoCloseable {
         if (link == null) {
             throw new RemotingException("no such member: " + Long.toHexString(memberId));
         }
-        link.send(lane, request, answer);
+        link.send(openLane(link, lane), request, answer);
     }
 
     void notify(long memberId, Lane lane, Message notice) {
         PeerLink link = linksByMember.get(memberId);
-        OutboundStream stream = link == null ? null : link.stream(lane);
+        OutboundStream stream = link == null ? null : link.stream(openLane(link, lane));
         if (stream != null) {
             stream.notify(notice);
         }
+    }
+
+    /**
+     * Clients' calls have their own connection only for speed. They use that of the other calls while it is down,
+     * because heartbeats would continue without it, and no election would end the outage.
+     */
+    private static Lane openLane(PeerLink link, Lane wanted) {
+        if (wanted != Lane.CLIENTS) {
+            return wanted;
+        }
+        OutboundStream stream = link.stream(wanted);
+        return stream != null && stream.isOpen() ? wanted : Lane.CALLS;
     }
 
     private void tick() {
