@@ -48,6 +48,7 @@ final class LeadershipObserver {
     private final LatencyMonitor latencies;
     private final PeerHealth health;
     private final CallbackProbe callbacks;
+    private final LargePacketProbe largePackets;
     private final LongStepDetector longApply;
     private final Map<Work, ProgressMonitor> monitors = new EnumMap<>(Work.class);
     private final Map<Work, Level> levels = new EnumMap<>(Work.class);
@@ -64,6 +65,7 @@ final class LeadershipObserver {
         // Use the client event loops, because those of the peer port may be waiting for JRaft's lock.
         this.health = new PeerHealth(transport.clientCalls(), context.config().deadPeerTimeout());
         this.callbacks = new CallbackProbe(transport, context.config().deadPeerTimeout(), this::reachesMajorityWithout);
+        this.largePackets = new LargePacketProbe(transport, context.config().deadPeerTimeout());
         transport.calls().handle(PeerHealth.KIND, (from, payload) -> health.answer());
         transport.calls().handle(LOSS_KIND, (from, payload) -> {
             context.view().members().find(from).ifPresent(member -> lossReporters.add(from));
@@ -135,6 +137,7 @@ final class LeadershipObserver {
         if (decision.asksForCallbacks()) {
             callbacks.ask(otherVoters());
         }
+        largePackets.send(decision.probedLinks());
         latencies.tick(() -> new LatencyMonitor.LocalState(
                 node.log(),
                 context.view().leadership(),

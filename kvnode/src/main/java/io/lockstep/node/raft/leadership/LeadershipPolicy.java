@@ -96,6 +96,7 @@ final class LeadershipPolicy {
      * @param asksForCallbacks whether the next observations need a call from each other voter
      * @param delaysExpiries whether renewals may be failing to arrive, for a cause that a transfer will soon remove
      * @param newLosses the members whose links are newly known to lose large packets
+     * @param probedLinks the members whose links should be tested with large packets
      */
     record Decision(
             @Nullable Transfer transfer,
@@ -107,7 +108,8 @@ final class LeadershipPolicy {
             boolean asksHealth,
             boolean asksForCallbacks,
             boolean delaysExpiries,
-            List<Long> newLosses) {}
+            List<Long> newLosses,
+            List<Long> probedLinks) {}
 
     private static final long MIN_REPLICATION_TIMEOUT_NANOS =
             Duration.ofSeconds(10).toNanos();
@@ -175,7 +177,8 @@ final class LeadershipPolicy {
                 health != Health.HEALTHY || !reasons.isEmpty() || isSuspect,
                 inbound != Reachability.REACHABLE,
                 hasSuccessor,
-                newLosses);
+                newLosses,
+                leads ? packetLoss.toProbe(voters.stream().map(Peer::id).toList()) : List.of());
     }
 
     /**

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * handshake. An older connection may simply have been dropped by a firewall, so its silence counts as evidence only if
  * it happens a second time.
  *
+ * <p>A large write that enters through a follower is lost before it becomes an entry, so it tests only that follower's
+ * link. While any loss is known, the leader therefore probes its other links. If they lose large packets too, the fault
+ * is its own.
+ *
  * <p>A detected loss is remembered for long enough that the other members can elect a new leader, and it is held
  * against this member only in the term in which it led. If the others can't elect a leader, this member therefore takes
  * part again when the loss expires. If they have begun a new term, this member asks for no votes for the same length of
@@ -55,6 +59,15 @@ final class PacketLossRule {
 
     boolean hasJustYielded(long nowNanos) {
         return term != ledTerm && yieldedNanos != null && nowNanos - yieldedNanos <= lifetimeNanos;
+    }
+
+    /** Returns the voters whose links a leader should test with large packets. */
+    List<Long> toProbe(List<Long> otherVoters) {
+        return lostAtNanos.isEmpty()
+                ? List.of()
+                : otherVoters.stream()
+                        .filter(voter -> !lostAtNanos.containsKey(voter))
+                        .toList();
     }
 
     boolean blocksCommits(List<Long> otherVoters, LongPredicate isConnected) {

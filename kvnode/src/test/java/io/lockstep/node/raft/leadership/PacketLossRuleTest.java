@@ -34,6 +34,15 @@ class PacketLossRuleTest {
         assertThat(blocksWithoutLeader(8, 40)).isFalse();
     }
 
+    @Test
+    void loss_onOneLink_hasTheOthersProbedWhileItIsRemembered() {
+        assertThat(rule.toProbe(OTHERS)).isEmpty();
+        rule.onLoss(2, 0);
+        assertThat(rule.toProbe(OTHERS)).containsExactly(3L);
+        rule.tick(true, 7, 31);
+        assertThat(rule.toProbe(OTHERS)).isEmpty();
+    }
+
     private boolean blocksWithoutLeader(long term, long nowNanos) {
         rule.tick(false, term, nowNanos);
         return rule.blocksCommits(OTHERS, voter -> true);
