@@ -60,10 +60,12 @@ public final class TestCluster implements AutoCloseable {
 
         volatile long leaderTerm;
         Runnable onInstall = () -> {};
+        int listenPort;
 
         Member(int number) {
             this.number = number;
             this.directory = TestCluster.this.directory.resolve("member-" + number);
+            this.listenPort = members.get(number).address().port();
         }
 
         long id() {
@@ -78,8 +80,7 @@ public final class TestCluster implements AutoCloseable {
                     "0.1.0-test",
                     RaftConfig.Cluster.of(clusterId, members),
                     directory,
-                    new RaftConfig.Port(
-                            new InetSocketAddress("127.0.0.1", me.address().port()), tls, LinkFaultInjector.OPEN),
+                    new RaftConfig.Port(new InetSocketAddress("127.0.0.1", listenPort), tls, LinkFaultInjector.OPEN),
                     new RaftConfig.Timing(heartbeat, electionTimeout),
                     limits);
         }

@@ -101,6 +101,18 @@ class LeadershipSimulationTest {
     }
 
     @Test
+    void leader_whosePortIsBlocked_delaysExpiriesWithinASecond_unlessNobodyCouldReplaceIt() {
+        SimulatedFault blocked = fault(Kind.BLOCKED_PORT, 1, 0, 2_000, NEVER);
+        SimulatedCluster whole = new SimulatedCluster(3, List.of(blocked), 0);
+        whole.runUntil(2_000);
+        assertThat(whole.member(1).driver.delaysExpiries).isFalse();
+        whole.runUntil(3_000);
+        assertThat(whole.member(1).driver.delaysExpiries).isTrue();
+        assertThat(runs(3, blocked, fault(Kind.CRASH, 2, 0, 1_000, NEVER)))
+                .noneMatch(run -> run.cluster.member(1).driver.delaysExpiries);
+    }
+
+    @Test
     void leader_thatAMinorityCannotDial_keepsLeading() {
         SimulatedFault one = fault(Kind.BLOCKED_DIAL, 1, 2, 1_000, NEVER);
         assertThat(runs(3, one)).allMatch(run -> run.term() == 1);

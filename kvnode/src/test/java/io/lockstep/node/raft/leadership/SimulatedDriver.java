@@ -27,6 +27,7 @@ final class SimulatedDriver {
     boolean abstains;
     boolean asksForNoVotes;
     boolean fallsSilent;
+    boolean delaysExpiries;
     /** The last term in which this member has led and applied an entry. Until then, JRaft refuses a transfer. */
     long appliedTerm;
     /** Set if the policy has chosen a target that had long known of its own stall. */
@@ -128,6 +129,7 @@ final class SimulatedDriver {
         abstains = decision.stall().abstains();
         asksForNoVotes = decision.asksForNoVotes();
         fallsSilent = decision.fallsSilent();
+        delaysExpiries = decision.delaysExpiries();
         health = decision.health();
         asksSince = decision.asksHealth() ? asksSince : cluster.now + 1;
         if (decision.asksHealth()) {
