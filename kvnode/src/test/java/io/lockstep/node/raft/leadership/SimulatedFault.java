@@ -23,10 +23,13 @@ record SimulatedFault(Kind kind, int member, int other, long fromMillis, long un
         STUCK_APPLY(true, 6),
         /** All links of the member lose entries and forwarded writes. */
         WRONG_MTU(true, 10),
-        /** A firewall drops all packets to the member's peer port. The connections that the member opens work. */
-        BLOCKED_PORT(true, 0),
+        /**
+         * A firewall drops all packets to the member's peer port. The connections that the member opens work. If one of
+         * those fails too, a leader waits for fresh reports, as with a hung disk.
+         */
+        BLOCKED_PORT(true, 5),
         /** The same, but only for the packets of the other member. */
-        BLOCKED_DIAL(false, 0),
+        BLOCKED_DIAL(false, 5),
         DAMAGE(false, 1),
         /** JRaft sends the other member no more entries in this term. */
         LOST_REPLICATOR(false, 22),
