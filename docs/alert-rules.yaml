@@ -1,21 +1,25 @@
 # Alerts for Prometheus: "rule_files: [alert-rules.yaml]" in its settings. The comments explain the thresholds.
 #
 # severity critical: somebody must look now, at night too. warning: the cluster serves, and can wait for the morning.
-# The members are scraped as the job "lockstep"; read replicas and other clusters as jobs named "lockstep-...". Every rule names
-# these jobs, because etcd and other programs have metrics of the same names.
+#
+# Each cluster is scraped as a job of its own, named "lockstep" or "lockstep-...". Names such as "lockstep-etcd" and "lockstep-etcd-east"
+# also suit etcd's own rules. Read replicas do not count towards a majority, so they get a job whose name ends in "-replicas".
+# Every rule names these jobs, because etcd and other programs have metrics of the same names.
 groups:
   - name: lockstep-critical
     rules:
       # An election takes a second or two.
       - alert: LockstepNoLeader
-        expr: max by (job) (etcd_server_has_leader{job=~"lockstep(-.+)?"}) == 0
+        expr: max by (job) (etcd_server_has_leader{job=~"lockstep(-.+)?", job!~".*-replicas"}) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }}: no leader, so no writes and no linearizable reads"
           description: "Start the members that are down, and check the network between the peer ports. The logs say which members are not reached."
       - alert: LockstepMajorityDown
-        expr: 2 * count by (job) (up{job="lockstep"} == 0) >= count by (job) (up{job="lockstep"})
+        expr: >-
+          2 * count by (job) (up{job=~"lockstep(-.+)?", job!~".*-replicas"} == 0)
+          >= count by (job) (up{job=~"lockstep(-.+)?", job!~".*-replicas"})
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -62,7 +66,7 @@ groups:
     rules:
       # A restart takes seconds.
       - alert: LockstepMemberDown
-        expr: up{job="lockstep"} == 0
+        expr: up{job=~"lockstep(-.+)?"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -1,4 +1,4 @@
-# When docs/alert-rules.yaml wakes somebody: promtool test rules kvnode/src/test/prometheus/alert-rules-test.yaml
+# When docs/alert-rules.yaml wakes somebody. .ci/alerts runs these tests with promtool.
 rule_files: [../../../../docs/alert-rules.yaml]
 evaluation_interval: 1m
 tests:
@@ -67,6 +67,43 @@ tests:
           - {labels: '{alertname="LockstepMemberDown", severity="warning"}', value: 1}
           - {labels: '{alertname="LockstepMajorityDown", severity="critical"}', value: 1}
           - {labels: '{alertname="LockstepNoLeader", severity="critical"}', value: 1}
+
+  - name: of two clusters, the second loses a member and then all, and the first stays healthy
+    interval: 1m
+    input_series:
+      - {series: 'up{job="lockstep-etcd",instance="n1"}', values: "1x60"}
+      - {series: 'up{job="lockstep-etcd",instance="n2"}', values: "1x60"}
+      - {series: 'up{job="lockstep-etcd",instance="n3"}', values: "1x60"}
+      - {series: 'etcd_server_has_leader{job="lockstep-etcd",instance="n1"}', values: "1x60"}
+      - {series: 'up{job="lockstep-etcd-east",instance="n1"}', values: "1x30 0x30"}
+      - {series: 'up{job="lockstep-etcd-east",instance="n2"}', values: "1x30 0x30"}
+      - {series: 'up{job="lockstep-etcd-east",instance="n3"}', values: "0x60"}
+      - {series: 'etcd_server_has_leader{job="lockstep-etcd-east",instance="n1"}', values: "1x30 stale"}
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="LockstepMemberDown", job="lockstep-etcd-east"}', value: 1}]
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="LockstepMemberDown", job="lockstep-etcd-east"}', value: 3}
+          - {labels: '{alertname="LockstepMajorityDown", job="lockstep-etcd-east"}', value: 1}
+      # This is the selector of etcd's own rules.
+      - {expr: 'count(up{job=~".*etcd.*"})', eval_time: 60m, exp_samples: [{value: 6}]}
+
+  - name: read replicas are down or cut off, which wakes nobody
+    interval: 1m
+    input_series:
+      - {series: 'up{job="lockstep-replicas",instance="r1"}', values: "0x20"}
+      - {series: 'up{job="lockstep-east-replicas",instance="r1"}', values: "0x20"}
+      - {series: 'up{job="lockstep-east-replicas",instance="r2"}', values: "1x20"}
+      - {series: 'etcd_server_has_leader{job="lockstep-east-replicas",instance="r2"}', values: "0x20"}
+    promql_expr_test:
+      - expr: 'count by (alertname, severity) (ALERTS{alertstate="firing"})'
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="LockstepMemberDown", severity="warning"}', value: 2}
+          - {labels: '{alertname="LockstepMemberWithoutLeader", severity="warning"}', value: 1}
 
   - name: all that else is wrong with a member
     interval: 1m

@@ -17,7 +17,7 @@ class AlertRulesTest {
 
     /** The same Prometheus scrapes etcd and other Java programs, whose metrics have the same names. */
     @Test
-    void everyRule_forEachOfItsMetrics_namesTheJob() throws IOException {
+    void everyRule_forEachOfItsMetrics_namesTheJobsOfAllClusters() throws IOException {
         List<String> selectors = EXPRESSION
                 .matcher(Files.readString(Path.of("../docs/alert-rules.yaml")))
                 .results()
@@ -26,6 +26,6 @@ class AlertRulesTest {
                 .toList();
         assertThat(selectors)
                 .hasSizeGreaterThan(30)
-                .allSatisfy(selector -> assertThat(selector).containsPattern("\\{job=~?\"lockstep"));
+                .allSatisfy(selector -> assertThat(selector).contains("{job=~\"lockstep(-.+)?\""));
     }
 }
