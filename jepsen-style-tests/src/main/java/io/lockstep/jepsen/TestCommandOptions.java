@@ -50,6 +50,8 @@ final class TestCommandOptions {
                 "power, disk, damage: disks lose power, fill up, hang or corrupt files",
                 "slow: slow or frozen disks, far or thin links, a dropped connection; about 20 s each",
                 "mtu: the leader's links drop large packets; about 20 s",
+                "firewall: nobody can dial a member's peer port, but its own connections work; about 20 s each",
+                "names: members know each other by host names, which lead to the wrong member for a while",
                 "cpu: members get a quarter of a core each, or restart with it; 20 to 40 s each",
                 "members, moves, compact: members are replaced, leadership moves, history is compacted",
                 "crash: a process dies at the call that synchronises or renames a file",

@@ -3,6 +3,7 @@ package io.lockstep.harness.cluster;
 import io.lockstep.client.Endpoint;
 import io.lockstep.harness.disk.LoopDeviceDisk;
 import io.lockstep.harness.disk.NodeDisk;
+import io.lockstep.harness.network.HostNames;
 import io.lockstep.harness.network.NamespaceNetwork;
 import io.lockstep.harness.network.PartitionableNetwork;
 import io.lockstep.harness.network.RelayNetwork;
@@ -93,6 +94,7 @@ public final class Cluster implements AutoCloseable {
                 : new NamespaceNetwork(run, spec.nodes());
         this.addresses = IntStream.rangeClosed(1, spec.nodes())
                 .mapToObj(network::address)
+                .map(address -> spec.features().contains(ClusterFeature.NAMES) ? HostNames.named(address) : address)
                 .toList();
         this.injectors = new FaultInjectorSet(spec.features(), run);
         this.health = new ClusterHealthPoller(addresses, this::isAlive);

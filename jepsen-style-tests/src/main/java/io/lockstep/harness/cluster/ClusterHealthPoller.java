@@ -84,6 +84,11 @@ public final class ClusterHealthPoller implements AutoCloseable {
         return added;
     }
 
+    /** Sends one write without effect through a node. Returns whether the node acknowledged it within a second. */
+    public boolean acknowledgesWrite(int node) {
+        return probes.get(node - 1).acknowledgesWrite();
+    }
+
     /** Waits until every node knows a leader. The problem names the nodes that don't. */
     public ProblemList awaitReady(Duration timeout) {
         return await(timeout, this::isReady, node -> false, "no leader or no answer");

@@ -6,7 +6,9 @@ import io.lockstep.harness.disk.FsyncFaultInjector;
 import io.lockstep.harness.disk.LoopDeviceDisk;
 import io.lockstep.harness.disk.NodeDisk;
 import io.lockstep.harness.disk.SlowSyncInjector;
+import io.lockstep.harness.network.HostNames;
 import io.lockstep.harness.network.PacketFaultInjector;
+import io.lockstep.harness.network.PeerPortFirewall;
 import io.lockstep.harness.network.PeerTraffic;
 import io.lockstep.harness.network.SlowLinkInjector;
 import io.lockstep.harness.process.ClusterFeature;
@@ -21,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The fault injectors of a cluster: one for each {@link ClusterFeature} that needs one. */
@@ -33,6 +36,8 @@ public final class FaultInjectorSet {
     private @Nullable SlowSyncInjector slowSyncs;
     private @Nullable SlowLinkInjector slowLinks;
     private @Nullable PeerTraffic traffic;
+    private @Nullable PeerPortFirewall firewall;
+    private @Nullable HostNames names;
     private @Nullable List<CpuLimitInjector> cpuLimits;
 
     FaultInjectorSet(Set<ClusterFeature> features, RunResources run) {
@@ -52,6 +57,8 @@ public final class FaultInjectorSet {
             slowLinks = new SlowLinkInjector(run, nodes);
             traffic = new PeerTraffic(run, nodes);
         }
+        firewall = features.contains(ClusterFeature.FIREWALLS) ? new PeerPortFirewall(run) : null;
+        names = features.contains(ClusterFeature.NAMES) ? new HostNames(run, nodes) : null;
         slowSyncs = features.contains(ClusterFeature.SLOW_SYNCS) ? new SlowSyncInjector(run.path(), nodes) : null;
         cpuLimits = features.contains(ClusterFeature.CPU_LIMITS) ? CpuLimitInjector.install(run.path(), nodes) : null;
         clocks = features.contains(ClusterFeature.CLOCKS) ? new ClockFaultInjector(run.path()) : null;
@@ -65,7 +72,9 @@ public final class FaultInjectorSet {
         }
         boolean hasPacketFaults =
                 features.contains(ClusterFeature.LINKS) || features.contains(ClusterFeature.SLOW_LINKS);
-        if (features.contains(ClusterFeature.STANDBY) || hasPacketFaults) {
+        boolean hasDialFaults =
+                Stream.of(ClusterFeature.FIREWALLS, ClusterFeature.NAMES).anyMatch(features::contains);
+        if (features.contains(ClusterFeature.STANDBY) || hasPacketFaults || hasDialFaults) {
             RequiredProgram.require(RequiredProgram.of(List.of())); // their absence may be the reason for relays
         }
         if (features.containsAll(Set.of(ClusterFeature.STANDBY, ClusterFeature.RELAYS))) {
@@ -73,6 +82,10 @@ public final class FaultInjectorSet {
         }
         if (hasPacketFaults && features.contains(ClusterFeature.RELAYS)) {
             throw new IOException("packet faults need network namespaces, not relays: run as root, without --relays");
+        }
+        if (hasDialFaults && features.contains(ClusterFeature.RELAYS)) {
+            throw new IOException(
+                    "firewalls and host names need network namespaces, not relays: run as root, without --relays");
         }
     }
 
@@ -96,11 +109,16 @@ public final class FaultInjectorSet {
     /** Returns the environment variables that a member needs for the cluster's features. */
     Map<String, String> environment(String member) throws IOException {
         Map<String, String> environment = new HashMap<>();
+        List<String> jvmOptions = new ArrayList<>();
         if (features.contains(ClusterFeature.STEP_STOPS)) {
-            environment.put(
-                    "JDK_JAVA_OPTIONS",
-                    ClassPathAgent.option(run.path()) + " -D" + ReadPauseInjector.PROPERTY + "="
-                            + ReadPauseController.fileOf(run.path(), member));
+            jvmOptions.add(ClassPathAgent.option(run.path()));
+            jvmOptions.add("-D" + ReadPauseInjector.PROPERTY + "=" + ReadPauseController.fileOf(run.path(), member));
+        }
+        if (names != null) {
+            jvmOptions.add(names.jvmOption());
+        }
+        if (!jvmOptions.isEmpty()) {
+            environment.put("JDK_JAVA_OPTIONS", String.join(" ", jvmOptions));
         }
         List<PreloadLibrary> libraries = new ArrayList<>();
         if (clocks != null) {
@@ -135,6 +153,14 @@ public final class FaultInjectorSet {
 
     public PeerTraffic traffic() {
         return installed(traffic, ClusterFeature.SLOW_LINKS);
+    }
+
+    public PeerPortFirewall firewall() {
+        return installed(firewall, ClusterFeature.FIREWALLS);
+    }
+
+    public HostNames names() {
+        return installed(names, ClusterFeature.NAMES);
     }
 
     public CpuLimitInjector cpuLimit(int node) {

@@ -16,6 +16,10 @@ public enum ClusterFeature {
     SLOW_SYNCS,
     /** Links between members can be far or thin, single connections can be dropped, and the bytes are counted. */
     SLOW_LINKS,
+    /** A firewall can block the peer port of any server. */
+    FIREWALLS,
+    /** Members know each other by host names, which can lead to the wrong member. */
+    NAMES,
     /** The CPU time of any server can be limited. */
     CPU_LIMITS,
     /** Members share the loopback and talk through TCP relays. This works without network namespaces. */

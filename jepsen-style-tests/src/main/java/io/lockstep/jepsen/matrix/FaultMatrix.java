@@ -134,7 +134,7 @@ public final class FaultMatrix {
     private static int seconds(Group group) {
         return switch (group) {
             case SLOW, CPU -> 3 * SOAK_SECONDS;
-            case MTU -> SOAK_SECONDS + 1;
+            case MTU, FIREWALL -> SOAK_SECONDS + 1;
             case OPERATOR, SHARED -> 5 * SOAK_SECONDS;
             case OPERATOR_SITES -> 8 * SOAK_SECONDS;
             default -> SOAK_SECONDS;

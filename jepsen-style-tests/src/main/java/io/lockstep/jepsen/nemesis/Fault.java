@@ -46,6 +46,11 @@ interface Fault {
         return List.of();
     }
 
+    /** Returns how long each member acknowledged no write, if that was measured. Call it after {@link #end}. */
+    default List<WritePause> writePauses() {
+        return List.of();
+    }
+
     /** One phase of a fault, which verifies its effect. */
     interface Phase {
         ProblemList run() throws IOException;

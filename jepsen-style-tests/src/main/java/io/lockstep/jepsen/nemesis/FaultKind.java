@@ -4,6 +4,7 @@ import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.disk.FsyncFaultInjector.CrashPoint;
 import io.lockstep.harness.disk.SlowSyncInjector;
 import io.lockstep.harness.network.PacketFaultInjector.PacketFault;
+import io.lockstep.harness.network.PeerPortFirewall.Policy;
 import io.lockstep.harness.process.ClusterFeature;
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.harness.server.ServerKind;
@@ -212,6 +213,14 @@ public enum FaultKind {
 
     MTU_LEADER(Group.MTU, FaultTarget.LEADER, true, SlowFaults::wrongMtu),
 
+    FIREWALL_DROP_LEADER(Group.FIREWALL, FaultTarget.LEADER, true, DialFaults.firewall(Policy.DROP)),
+    FIREWALL_REJECT_LEADER(Group.FIREWALL, FaultTarget.LEADER, true, DialFaults.firewall(Policy.REJECT)),
+    FIREWALL_FOLLOWER(Group.FIREWALL, FaultTarget.FOLLOWER, true, DialFaults::eitherFirewall),
+
+    /** Of three members, only one can be dialled meanwhile. */
+    NAMES_SWAPPED(Group.NAMES, FaultTarget.TWO, false, DialFaults::swappedNames),
+    NAME_MISDIRECTED(Group.NAMES, FaultTarget.LEADER_OR_ONE, true, DialFaults::misdirectedName),
+
     PAUSE_COPY(Group.COPIES, FaultTarget.NONE, true, CopyFault::pause),
     CUT_COPY(Group.COPIES, FaultTarget.NONE, true, CopyFault::cut),
 
@@ -277,6 +286,10 @@ public enum FaultKind {
         RESET,
         /** Links drop large packets. A {@link ProgressMeter} counts what that costs. */
         MTU(ClusterFeature.SLOW_LINKS),
+        /** A member's peer port is blocked. A {@link ProgressMeter} and a {@link WritePauseMeter} count the cost. */
+        FIREWALL(ClusterFeature.FIREWALLS),
+        /** Host names lead to the wrong member. A {@link WritePauseMeter} counts what that costs. */
+        NAMES(ClusterFeature.NAMES),
         /** Faults of one copy of the user's program, in {@code kv jepsen run}. */
         COPIES,
         /** Faults that no client library can hide from the user's program. */
@@ -370,6 +383,9 @@ public enum FaultKind {
 
     Fault on(Cluster cluster, List<Integer> nodes, int pick) {
         Fault fault = maker.on(cluster, nodes, pick);
+        if (blocksPeerPort() || group == Group.NAMES) {
+            fault = new WritePauseMeter(cluster, this, nodes, fault);
+        }
         return isSlow() ? new ProgressMeter(cluster, this, nodes, fault) : fault;
     }
 
@@ -423,12 +439,26 @@ public enum FaultKind {
 
     /** Returns whether this fault needs root or network namespaces. */
     public boolean needsPrivileges() {
-        return Stream.of(ClusterFeature.DISKS, ClusterFeature.LINKS, ClusterFeature.SLOW_LINKS, ClusterFeature.STANDBY)
+        return Stream.of(
+                        ClusterFeature.DISKS,
+                        ClusterFeature.LINKS,
+                        ClusterFeature.SLOW_LINKS,
+                        ClusterFeature.FIREWALLS,
+                        ClusterFeature.NAMES,
+                        ClusterFeature.STANDBY)
                 .anyMatch(features()::contains);
     }
 
     private boolean isSlow() {
-        return group == Group.SLOW || group == Group.MTU || limitsCpu();
+        return group == Group.SLOW || group == Group.MTU || blocksPeerPort() || limitsCpu();
+    }
+
+    boolean blocksPeerPort() {
+        return group == Group.FIREWALL;
+    }
+
+    boolean countsBytes() {
+        return features().contains(ClusterFeature.SLOW_LINKS);
     }
 
     /** Returns whether this slow fault leaves a majority that needs no more than an election to serve again. */
@@ -486,7 +516,8 @@ public enum FaultKind {
                     PROMOTION,
                     OPERATOR,
                     OPERATOR_SITES,
-                    SHARED -> false;
+                    SHARED,
+                    NAMES -> false;
             case DISK -> this != DISK_SYNC_FAILS;
             // etcd does not reject the second of two concurrent removals.
             case MEMBERS -> this != MEMBERS_AT_ONCE;

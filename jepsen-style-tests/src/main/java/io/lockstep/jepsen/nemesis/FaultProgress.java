@@ -42,6 +42,9 @@ public record FaultProgress(
                     probes.calls(),
                     probes.longest().toMillis());
         }
+        if (!kind.countsBytes()) {
+            return String.format("%d terms, %d leases lost", terms, lost);
+        }
         return String.format(
                 "a pause of %.1f s, %d terms, %d leases lost, %d KiB to slow and %d KiB to healthy members%s",
                 pause().map(Interval::nanos).orElse(0L) / 1e9,

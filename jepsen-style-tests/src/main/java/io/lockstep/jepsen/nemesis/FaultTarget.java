@@ -17,6 +17,7 @@ enum FaultTarget {
     /** The leader half of the time, since its faults matter most; otherwise a random node. */
     LEADER_OR_ONE,
     ONE,
+    TWO,
     MINORITY,
     MAJORITY,
     ALL,
@@ -37,6 +38,7 @@ enum FaultTarget {
             case ALL_FOLLOWERS -> SlowFaults.others(cluster, leader(cluster));
             case LEADER_OR_ONE -> List.of(pick % 2 == 0 ? leader(cluster) : one(pick, size));
             case ONE -> List.of(one(pick, size));
+            case TWO -> shuffled(cluster, pick).subList(0, 2);
             case MINORITY -> shuffled(cluster, pick).subList(0, (size - 1) / 2);
             case MAJORITY -> shuffled(cluster, pick).subList(0, size / 2 + 1);
             case ALL -> shuffled(cluster, pick);

@@ -46,6 +46,7 @@ public final class Nemesis {
     private final List<Promotion> promotions = new ArrayList<>();
     private final List<SiteRestore> restores = new ArrayList<>();
     private final List<FaultProgress> progress = new ArrayList<>();
+    private final List<WritePause> writePauses = new ArrayList<>();
     private boolean hasAwaitedClient;
 
     /** Is notified on the nemesis thread just after a fault has begun, and again just before it is undone. */
@@ -107,6 +108,11 @@ public final class Nemesis {
         return List.copyOf(progress);
     }
 
+    /** Returns the pauses of writes that the faults have measured so far. */
+    public List<WritePause> writePauses() {
+        return List.copyOf(writePauses);
+    }
+
     /** Heals the network, and resumes or starts every node. Returns the problems. */
     public static List<String> undoEverything(Cluster cluster) throws IOException {
         ProblemList network = cluster.healNetwork();
@@ -140,6 +146,7 @@ public final class Nemesis {
         promotions.addAll(outer.fault().promotions());
         restores.addAll(outer.fault().restores());
         progress.addAll(outer.fault().progress());
+        writePauses.addAll(outer.fault().writePauses());
         // Waiting for the recovery from an inner fault any earlier would prolong the outer one.
         long recoveryMillis = awaitRecovery(outer.endedNanos());
         return injected.stream().map(each -> each.record(recoveryMillis)).toList();

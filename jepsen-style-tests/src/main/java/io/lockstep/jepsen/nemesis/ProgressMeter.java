@@ -119,7 +119,7 @@ final class ProgressMeter implements Fault {
 
     /**
      * Holders avoid a member that was killed, is paused or cut off, or whose disk has stopped. Without a disk it can't
-     * save a new term, so it can't follow a new leader.
+     * save a new term, so it can't follow a new leader. Nor can a member whose peer port is blocked.
      */
     private boolean canRenew(int node) {
         if (!cluster.isAlive(node)) {
@@ -128,7 +128,7 @@ final class ProgressMeter implements Fault {
         return !killed.contains(node)
                 && !cluster.isStopped(node)
                 && !cluster.isCutOff(node)
-                && !(kind.stopsDisks() && slow.contains(node));
+                && !((kind.stopsDisks() || kind.blocksPeerPort()) && slow.contains(node));
     }
 
     @Override
@@ -193,7 +193,7 @@ final class ProgressMeter implements Fault {
     }
 
     private long bytes(Link link) {
-        return kind.limitsCpu() ? 0 : cluster.injectors().traffic().bytesSent(link.from(), link.to());
+        return kind.countsBytes() ? cluster.injectors().traffic().bytesSent(link.from(), link.to()) : 0;
     }
 
     private long busiestLinkTo(Predicate<Integer> receiver) {
@@ -216,6 +216,11 @@ final class ProgressMeter implements Fault {
     @Override
     public List<FaultProgress> progress() {
         return measured;
+    }
+
+    @Override
+    public List<WritePause> writePauses() {
+        return fault.writePauses();
     }
 
     @Override

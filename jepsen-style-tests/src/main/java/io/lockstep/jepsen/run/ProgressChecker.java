@@ -92,6 +92,11 @@ final class ProgressChecker {
         String problem = String.format(
                 "%s: no majority renewed leases for %.1f s; the limit is %d s",
                 name, pause.nanos() / 1e9, limit.toSeconds());
+        reportPause(violations, problem, pause, starved);
+    }
+
+    /** Reports a pause that was too long. It is no violation if starvation can explain it. */
+    static void reportPause(ViolationCollector violations, String problem, Interval pause, Intervals starved) {
         if (starved.nanosIn(pause) > MAX_STARVATION.toNanos()) {
             violations.tooBusy("%s", problem);
         } else {

@@ -25,6 +25,7 @@ import io.lockstep.jepsen.nemesis.FaultProgress;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.jepsen.nemesis.FaultSchedule;
 import io.lockstep.jepsen.nemesis.Nemesis;
+import io.lockstep.jepsen.nemesis.WritePause;
 import io.lockstep.jepsen.participant.CheckerTolerances;
 import io.lockstep.jepsen.participant.EventLogRecorder;
 import io.lockstep.jepsen.participant.ParticipantHistory;
@@ -72,6 +73,9 @@ public final class TestRun {
 
     /** Written and read like {@link #promotions}. */
     private List<FaultProgress> slowFaults = List.of();
+
+    /** Written and read like {@link #promotions}. */
+    private List<WritePause> writePauses = List.of();
 
     /** The state in which two sites that share prefixes have ended; empty in other workloads. */
     private Optional<FinalSiteState> finalState = Optional.empty();
@@ -316,6 +320,7 @@ public final class TestRun {
                 promotions = new PromotionHistoryRewriter(nemesis.promotions());
                 restores = nemesis.restores();
                 slowFaults = nemesis.progress();
+                writePauses = nemesis.writePauses();
                 stopCondition.faultsEnded(System.nanoTime());
             }
         };
@@ -397,6 +402,9 @@ public final class TestRun {
         results.add(AvailabilityChecker.check(faults));
         if (!slowFaults.isEmpty()) {
             results.add(ProgressChecker.check(slowFaults, starvation.starved(), observed.originNanos()));
+        }
+        if (!writePauses.isEmpty()) {
+            results.add(WritePauseChecker.check(writePauses, starvation.starved(), observed.originNanos()));
         }
         results.add(
                 OperationStatsChecker.check(history, faults, schedule.steps().size()));

@@ -126,7 +126,7 @@ final class FaultScheduleTest {
     @Test
     void plan_longEnough_hasEveryKindAndEndsInTime() {
         for (long seed = 0; seed < 100; seed++) {
-            Duration time = Duration.ofMinutes(23);
+            Duration time = Duration.ofMinutes(25);
             List<FaultSchedule.Step> steps = FaultSchedule.of(seed, ALL, time).steps();
             assertThat(new HashSet<>(
                             steps.stream().map(FaultSchedule.Step::kind).toList()))
