@@ -36,6 +36,7 @@ public final class FaultMatrix {
             MatrixCell.of("once", "kill-leader", 9, 118),
             MatrixCell.of("lease", "disk-hung", 9, 116),
             MatrixCell.of("register", "slow-sync-election", 21, 121),
+            MatrixCell.of("counter", "firewall-drop-leader,names-swapped", 28, 122),
             MatrixCell.of("sites", "cable-cut,site-switch", 19, 114),
             MatrixCell.of("shared", "peers-apart", 8, 117).withNodes(1));
 
