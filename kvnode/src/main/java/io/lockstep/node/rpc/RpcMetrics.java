@@ -9,6 +9,7 @@ import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
@@ -21,6 +22,20 @@ public final class RpcMetrics {
      * latency alert.
      */
     private static final Set<String> UNTIMED = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
+
+    /**
+     * The codes that etcd's alert for failed calls selects. Their series exist from the start, because Prometheus'
+     * {@code rate()} misses all that a series has counted before its first scrape. The other codes are the callers'
+     * own mistakes, and would more than double these series.
+     */
+    private static final List<String> ALERTED_CODES = List.of(
+            "Unknown",
+            "FailedPrecondition",
+            "ResourceExhausted",
+            "Internal",
+            "Unavailable",
+            "DataLoss",
+            "DeadlineExceeded");
 
     private final Counter started;
     private final Counter handled;
@@ -82,7 +97,8 @@ public final class RpcMetrics {
                 String.valueOf(method.getBareMethodName())
             };
             begun = started.labelValues(labels);
-            succeeded = handled.labelValues(labels[0], labels[1], labels[2], "OK");
+            succeeded = endedWith("OK");
+            ALERTED_CODES.forEach(this::endedWith);
             timed = !UNTIMED.contains(method.getFullMethodName());
         }
 
@@ -115,9 +131,13 @@ public final class RpcMetrics {
             if (status.isOk()) {
                 succeeded.inc();
             } else {
-                handled.labelValues(labels[0], labels[1], labels[2], codeName(status.getCode()))
-                        .inc();
+                endedWith(codeName(status.getCode())).inc();
             }
+        }
+
+        /** Creates the series if it does not exist yet. */
+        private CounterDataPoint endedWith(String code) {
+            return handled.labelValues(labels[0], labels[1], labels[2], code);
         }
     }
 

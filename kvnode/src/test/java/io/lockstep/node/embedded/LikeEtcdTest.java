@@ -99,6 +99,20 @@ class LikeEtcdTest {
                 .contains(SERIES.stream().map(series -> "\n" + series).toList());
     }
 
+    /** The codes are those of etcd's alert {@code etcdHighNumberOfFailedGRPCRequests}. */
+    @Test
+    void seriesOfFailedCalls_existBeforeTheFirstFailure() throws Exception {
+        String page = page(0, "/metrics");
+        for (String code : "Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"
+                .split("\\|")) {
+            for (String method : List.of("Txn", "LeaseKeepAlive", "Batch")) {
+                assertThat(page)
+                        .containsPattern("(?m)^grpc_server_handled_total\\{grpc_code=\"" + code + "\",grpc_method=\""
+                                + method + "\".* 0\\.0$");
+            }
+        }
+    }
+
     @Test
     void series_countWhatHappened() {
         await().atMost(TIMEOUT).untilAsserted(() -> {
