@@ -29,6 +29,7 @@ public final class AdmissionControl {
     private final Map<String, Budget> shared = new ConcurrentHashMap<>();
     private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
     private final Map<DropReason, Refusals> drops = new ConcurrentHashMap<>();
+    private final Refusals streamLimits = new Refusals();
     private final ConnectingClients connectingClients = new ConnectingClients();
 
     /** Written by the threads that refuse, read by the one that serves the metrics. */
@@ -90,7 +91,8 @@ public final class AdmissionControl {
     }
 
     /**
-     * Logs that this member ends a call, stream or connection. Clients come and go, so that is no warning.
+     * Logs that this member ends a call, stream or connection. Clients come and go, so that is a warning only
+     * if the operator can do something about it.
      *
      * @param client its {@link ClientId} or its address
      */
@@ -98,12 +100,34 @@ public final class AdmissionControl {
         Refusals at = drops.computeIfAbsent(reason, first -> new Refusals());
         long count = at.count.incrementAndGet();
         if (at.claimLogLine()) {
-            LOG.info(
-                    "dropped a call or connection of {}: {} ({} since the start); see docs/use/limits.md",
-                    LogTextEscaper.of(Objects.toString(client, "a local client")),
-                    reason.text,
+            String line = "dropped a call or connection of {}: {} ({} since the start); {}";
+            if (reason.remedy == null) {
+                LOG.info(line, nameOf(client), reason.text, count, "see docs/use/limits.md");
+            } else {
+                LOG.warn(line, nameOf(client), reason.text, count, reason.remedy);
+            }
+        }
+    }
+
+    /** Logs and counts that the connection of this client stays at its limit of streams. */
+    public void reportStreamLimit(@Nullable Object client, int maxStreams) {
+        long count = streamLimits.count.incrementAndGet();
+        if (streamLimits.claimLogLine()) {
+            LOG.warn(
+                    "the connection of {} stays at its limit of {} streams, so its further calls wait at the client ({} since the start); use more connections, or raise --max-concurrent-streams",
+                    nameOf(client),
+                    maxStreams,
                     count);
         }
+    }
+
+    /** Returns how often a connection was reported for its limit of streams. */
+    public long streamLimitCount() {
+        return streamLimits.count.get();
+    }
+
+    private static String nameOf(@Nullable Object client) {
+        return LogTextEscaper.of(Objects.toString(client, "a local client"));
     }
 
     /** Returns how many drops were reported for this reason. */

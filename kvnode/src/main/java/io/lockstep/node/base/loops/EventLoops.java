@@ -49,7 +49,6 @@ public final class EventLoops implements AutoCloseable {
     private final boolean epoll = Epoll.isAvailable();
     private final FileDescriptorLimit files;
     private final ConnectionMemoryLimit memory;
-    private final SocketBufferBudget sockets = new SocketBufferBudget(MemoryPlan.ofThisProcess());
     private final EventLoopGroup group;
 
     public EventLoops(int threads, String name) {
@@ -103,7 +102,7 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** Returns a builder for a server for clients, at a TCP address or a {@link UnixDomainSocketAddress}. */
-    public NettyServerBuilder server(SocketAddress address, ServerCredentials credentials) {
+    public NettyServerBuilder server(SocketAddress address, ServerCredentials credentials, SocketBufferBudget sockets) {
         if (!(address instanceof UnixDomainSocketAddress unix)) {
             NettyServerBuilder builder = NettyServerBuilder.forAddress(address, credentials);
             configure(builder, sockets::limit);

@@ -1,5 +1,7 @@
 package io.lockstep.node.base.loops;
 
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.DropReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandler;
@@ -15,11 +17,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Bounds what all sockets of clients together hold in the kernel for sending.
@@ -35,26 +34,23 @@ final class SendBufferLimit extends ChannelOutboundHandlerAdapter {
     /** A reset frees too little of a socket that holds less, such as a small answer on its way. */
     private static final int MIN_FREED_BYTES = 8 << 10;
 
-    private static final Logger LOG = LoggerFactory.getLogger(SendBufferLimit.class);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     /** Linux's {@code SOL_SOCKET} and {@code SO_MEMINFO}. The sixth number is {@code SK_MEMINFO_WMEM_QUEUED}. */
     private static final RawUnixChannelOption MEMORY =
             new RawUnixChannelOption("lockstep-socket-memory", 1, 55, 6 * Integer.BYTES);
 
     private final long maxBytes;
+    private final AdmissionControl admission;
     private final Set<EpollSocketChannel> sockets = ConcurrentHashMap.newKeySet();
     /** What the sockets held at the last measurement, and all that was written since. */
     private final AtomicLong atMostBytes = new AtomicLong();
 
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
-    /** Guarded by {@link #isMeasuring}. */
-    private long loggedNanos = System.nanoTime() - LOG_INTERVAL_NANOS;
 
     private record Queue(EpollSocketChannel socket, long bytes, long silentMillis) {}
 
-    SendBufferLimit(long maxBytes) {
+    SendBufferLimit(long maxBytes, AdmissionControl admission) {
         this.maxBytes = maxBytes;
+        this.admission = admission;
     }
 
     void add(EpollSocketChannel socket) {
@@ -120,14 +116,6 @@ final class SendBufferLimit extends ChannelOutboundHandlerAdapter {
 
     /** After an ordinary close, the kernel would keep the bytes. The other handlers would even wait for the client. */
     private void reset(EpollSocketChannel socket) {
-        long nowNanos = System.nanoTime();
-        if (nowNanos - loggedNanos >= LOG_INTERVAL_NANOS) {
-            loggedNanos = nowNanos;
-            LOG.warn(
-                    "connections that read too slowly are reset, such as {}, since all sockets may hold only {} MiB: raise the memory limit, or spread the clients over more members",
-                    socket.remoteAddress(),
-                    maxBytes >> 20);
-        }
         if (socket.eventLoop().inEventLoop()) {
             resetOnOwnLoop(socket);
         } else {
@@ -139,6 +127,7 @@ final class SendBufferLimit extends ChannelOutboundHandlerAdapter {
     private void resetOnOwnLoop(EpollSocketChannel socket) {
         ChannelHandlerContext own = socket.pipeline().context(this);
         if (own != null && socket.isOpen()) {
+            admission.reportDrop(DropReason.SEND_BUFFERS, socket.remoteAddress());
             socket.config().setSoLinger(0);
             own.close();
         }

@@ -1,5 +1,6 @@
 package io.lockstep.node.base.loops;
 
+import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.MemoryPlan;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
@@ -16,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * their throughput. Receive buffers are the kernel's own until they add up to half of the budget, and further connections get a
  * small one. That is enough for a near client. The other half of the budget is for far clients, once they send much.
  */
-final class SocketBufferBudget {
+public final class SocketBufferBudget {
     /** What a buffer that the kernel sizes counts for. It grows beyond this only while its reader keeps up. */
     static final int KERNELS_BYTES = 128 << 10;
 
@@ -41,10 +42,10 @@ final class SocketBufferBudget {
     /** The limit of connections bounds the small buffers, so they do not count. Any event loop may change this. */
     private final AtomicLong reservedBytes = new AtomicLong();
 
-    SocketBufferBudget(MemoryPlan plan) {
+    public SocketBufferBudget(MemoryPlan plan, AdmissionControl admission) {
         this.budgetBytes = plan.limitBytes() / SHARE_OF_LIMIT;
         this.maxUnsentBytes = plan.isReduced() ? 16 << 10 : 128 << 10;
-        this.sending = new SendBufferLimit(plan.limitBytes() / SENDING_SHARE_OF_LIMIT);
+        this.sending = new SendBufferLimit(plan.limitBytes() / SENDING_SHARE_OF_LIMIT, admission);
     }
 
     void limit(Channel accepted) {

@@ -82,6 +82,11 @@ public final class OpenCallLimiter {
         admission.report("unread_calls", new ClientId("", client == null ? "a local client" : client));
     }
 
+    /** Logs and counts the end of a connection whose calls expire before they are read. */
+    public void reportExpired(@Nullable SocketAddress client) {
+        admission.reportDrop(DropReason.EXPIRED_CALLS, client);
+    }
+
     /**
      * Counts a parsed request until its call ends. A write that a later limit refuses stays on the heap until the event
      * loop answers it, and the loop first reads from all other connections. So this limit refuses at once.

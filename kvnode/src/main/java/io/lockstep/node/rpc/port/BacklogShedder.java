@@ -13,15 +13,12 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the verdicts of a connection's {@link SocketBacklog}. It refuses a call at its headers, which is cheapest, and
  * discards the request that follows. Runs on the event loop.
  */
 final class BacklogShedder extends Http2FrameListenerDecorator {
-    private static final Logger LOG = LoggerFactory.getLogger(BacklogShedder.class);
     private static final long CLOSE_DELAY_MILLIS = 200;
 
     private final Map<AsciiString, UnaryMethod<?, ?>> methods;
@@ -51,7 +48,7 @@ final class BacklogShedder extends Http2FrameListenerDecorator {
             throws Http2Exception {
         UnaryMethod<?, ?> method =
                 endOfStream || !(headers.path() instanceof AsciiString path) ? null : methods.get(path);
-        if (method != null && isLate(ctx, headers)) {
+        if (method != null && isLate(ctx, method, headers)) {
             stream(id).setProperty(refused, true);
             method.refuseLate(connection, stream(id));
         } else if (!isRefused(id)) {
@@ -59,7 +56,7 @@ final class BacklogShedder extends Http2FrameListenerDecorator {
         }
     }
 
-    private boolean isLate(ChannelHandlerContext ctx, Http2Headers headers) {
+    private boolean isLate(ChannelHandlerContext ctx, UnaryMethod<?, ?> method, Http2Headers headers) {
         CharSequence timeout = headers.get(GrpcHeaders.TIMEOUT);
         if (timeout == null) {
             return false;
@@ -69,9 +66,7 @@ final class BacklogShedder extends Http2FrameListenerDecorator {
         }
         SocketBacklog.Verdict verdict = backlog.onCall(GrpcTimeout.nanos(timeout), System.nanoTime());
         if (verdict == SocketBacklog.Verdict.CLOSE) {
-            LOG.warn(
-                    "closing the connection of {}, whose calls expire before this member can read them: send fewer, or give the member more CPU time",
-                    connection.client());
+            method.components().openCalls().reportExpired(connection.client());
             ctx.executor().execute(() -> close(ctx));
         }
         // Refusals would pile up for a client that does not read.

@@ -10,6 +10,7 @@ import io.lockstep.node.base.admission.DropReason;
 import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
+import io.lockstep.node.base.loops.SocketBufferBudget;
 import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.NodeStatus;
@@ -78,6 +79,7 @@ public final class ClientPort implements AutoCloseable {
     private final OpenStreamTracker openStreams;
     private final ResponseMemory memory;
     private final IncompleteFrameLimit incompleteFrames;
+    private final SocketBufferBudget socketBuffers;
 
     private ClientPort(
             ClientPortConfig config, EventLoops loops, NodeServices node, UnaryOperator<RpcMethodTable> exchanged) {
@@ -88,6 +90,7 @@ public final class ClientPort implements AutoCloseable {
         admission = node.admission();
         incompleteFrames =
                 new IncompleteFrameLimit(MemoryPlan.ofThisProcess().directBytes(), System::nanoTime, admission);
+        socketBuffers = new SocketBufferBudget(MemoryPlan.ofThisProcess(), admission);
         readPool = new ReadPool(config.limits());
         memory = new ResponseMemory(node, config.limits());
         OpenCallLimiter openCalls =
@@ -205,7 +208,7 @@ public final class ClientPort implements AutoCloseable {
         Consumer<ChannelHandlerContext> http2 = ctx -> {
             reportProtocolErrors(grpc.connection(), ctx.channel().remoteAddress());
             http.serveHttp2(ctx.channel(), grpc, address.paths());
-            GrowingStreamLimit.install(grpc, config.limits().calls().maxPerConnection());
+            limitStreams(ctx, grpc);
             incompleteFrames.install(ctx.channel(), grpc);
             GrpcProtocolNegotiation.becomeGrpc(ctx, grpc, services.direct());
         };
@@ -216,6 +219,13 @@ public final class ClientPort implements AutoCloseable {
                 http1,
                 config.http().firstBytesTimeout().toMillis(),
                 admission);
+    }
+
+    private void limitStreams(ChannelHandlerContext ctx, GrpcHttp2ConnectionHandler grpc) {
+        int maxStreams = config.limits().calls().maxPerConnection();
+        GrowingStreamLimit.install(grpc, maxStreams);
+        Runnable report = () -> admission.reportStreamLimit(ctx.channel().remoteAddress(), maxStreams);
+        grpc.connection().addListener(new StreamLimitMonitor(grpc.connection(), maxStreams, ctx.executor(), report));
     }
 
     /** gRPC and netty close such connections by themselves. */
@@ -241,7 +251,7 @@ public final class ClientPort implements AutoCloseable {
     }
 
     private Server bind(SocketAddress address, ServerCredentials credentials) throws IOException {
-        NettyServerBuilder builder = loops.server(address, credentials);
+        NettyServerBuilder builder = loops.server(address, credentials, socketBuffers);
         services.definitions().forEach(builder::addService);
         limitReads(builder);
         Server server = builder.directExecutor()

@@ -3,6 +3,9 @@ package io.lockstep.node.base.loops;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.DropReason;
+import io.lockstep.node.base.admission.TestAdmission;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -33,7 +36,8 @@ class SendBufferLimitTest {
     private static final int ANSWER_BYTES = 64 << 10;
     private static final int ANSWERS_THAT_FIT = 16;
 
-    private final SendBufferLimit limit = new SendBufferLimit(ANSWERS_THAT_FIT * ANSWER_BYTES);
+    private final AdmissionControl admission = TestAdmission.control();
+    private final SendBufferLimit limit = new SendBufferLimit(ANSWERS_THAT_FIT * ANSWER_BYTES, admission);
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final BlockingQueue<Channel> accepted = new LinkedBlockingQueue<>();
     private final List<Socket> clients = new ArrayList<>();
@@ -85,6 +89,8 @@ class SendBufferLimitTest {
         }
 
         assertThat(connections).filteredOn(Channel::isOpen).hasSizeBetween(2, ANSWERS_THAT_FIT * 3 / 2);
+        assertThat(connections).filteredOn(connection -> !connection.isOpen()).hasSize((int)
+                admission.dropCount(DropReason.SEND_BUFFERS));
         Socket reset =
                 clients.get(connections.stream().map(Channel::isOpen).toList().indexOf(false));
         assertThatThrownBy(() -> reset.getInputStream().readAllBytes()).isInstanceOf(SocketException.class);

@@ -3,6 +3,7 @@ package io.lockstep.node.base.loops;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.base.admission.MemoryPlan;
+import io.lockstep.node.base.admission.TestAdmission;
 import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SocketBufferBudgetTest {
-    private final SocketBufferBudget budget = new SocketBufferBudget(MemoryPlan.SMALLEST);
+    private final SocketBufferBudget budget = new SocketBufferBudget(MemoryPlan.SMALLEST, TestAdmission.control());
 
     private static List<Channel> grantedOfAThousand(Predicate<Channel> reserve) {
         return Stream.<Channel>generate(EmbeddedChannel::new)

@@ -2,6 +2,8 @@ package io.lockstep.node.rpc.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.DropReason;
 import io.lockstep.node.base.admission.TestAdmission;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -20,8 +22,8 @@ class IncompleteFrameLimitTest {
     private static final int DIRECT_BYTES = 8 * FRAME_BYTES;
 
     private long nowNanos;
-    private final IncompleteFrameLimit limit =
-            new IncompleteFrameLimit(DIRECT_BYTES, () -> nowNanos, TestAdmission.control());
+    private final AdmissionControl admission = TestAdmission.control();
+    private final IncompleteFrameLimit limit = new IncompleteFrameLimit(DIRECT_BYTES, () -> nowNanos, admission);
     private final UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(true);
     private final List<EmbeddedChannel> connections = new ArrayList<>();
 
@@ -66,6 +68,7 @@ class IncompleteFrameLimitTest {
         connectAndSend(1, 10);
 
         assertThat(closed()).containsExactly(4);
+        assertThat(admission.dropCount(DropReason.INCOMPLETE_FRAME)).isOne();
     }
 
     @Test

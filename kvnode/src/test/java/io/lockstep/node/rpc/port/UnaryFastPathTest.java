@@ -11,6 +11,7 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.base.admission.DropReason;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
@@ -203,6 +204,7 @@ class UnaryFastPathTest {
             assertThat(client.soFar(1).fields).containsEntry("grpc-status", "0");
         }
         assertThat(outcomes).contains(tooMany);
+        assertThat(port.node.admission.dropCount(DropReason.EXPIRED_CALLS)).isOne();
     }
 
     static Stream<Arguments> unusualRequests() {
