@@ -245,7 +245,7 @@ public final class AckAllTracker implements AutoCloseable {
         synchronized (this) {
             closed = true;
             open = List.copyOf(waiters);
-            waiters.clear();
+            remove(open);
         }
         open.forEach(waiter -> waiter.answer.complete(List.copyOf(waiter.missing)));
     }
