@@ -61,6 +61,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
+    <lincheck.version>3.7</lincheck.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jetcd.version>0.8.7</jetcd.version>
     <zookeeper.version>3.10.0</zookeeper.version>
@@ -87,6 +88,8 @@
 
     <!-- Tests have three levels. The default level leaves out these JUnit tags, and the profiles "full" and "soak" add them. -->
     <higher.levels>full|soak</higher.levels>
+    <!-- The phase of the executions that have only full tests, so that the default level does not start them. -->
+    <full.tests.phase>none</full.tests.phase>
     <!-- A tag expression. With "!full", CI leaves out the default tests, which it has run already. -->
     <tests.excluded>nothing</tests.excluded>
     <!-- The share of their seeds that the simulations run. -->
@@ -656,6 +659,7 @@
       <id>full</id>
       <properties>
         <higher.levels>soak</higher.levels>
+        <full.tests.phase>test</full.tests.phase>
         <seeds.percent>100</seeds.percent>
       </properties>
       <modules>
@@ -668,6 +672,7 @@
       <id>soak</id>
       <properties>
         <higher.levels>nothing</higher.levels>
+        <full.tests.phase>test</full.tests.phase>
         <seeds.percent>100</seeds.percent>
         <lockstep.soak>true</lockstep.soak>
       </properties>
