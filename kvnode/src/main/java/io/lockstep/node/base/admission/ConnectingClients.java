@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notices a crowd of clients that are connecting, and therefore can't renew their leases yet. There are two signs of it:
+ * Notices a crowd of clients that are connecting, and can't renew leases yet if they have any. There are two signs of it:
  *
  * <ul>
  *   <li>Many clients wait a long time for a TLS handshake or a log-in. A wait is measured when it ends, because the first
@@ -46,6 +46,7 @@ public final class ConnectingClients {
     private boolean hadCrowd;
     private long crowdUntilNanos;
     private long tailUntilNanos;
+    private long longestWaitNanos;
 
     /** The number of open connections from which a rise is measured, and when it was seen. */
     private long baseConnections = Long.MAX_VALUE;
@@ -57,6 +58,7 @@ public final class ConnectingClients {
             long spanNanos = addAndSpan(endedNanos, nowNanos);
             if (waitedNanos >= spanNanos) { // it has waited behind all those others
                 onCrowd(Math.max(LONG_WAIT_NANOS, spanNanos / CROWD * MISSING), nowNanos);
+                longestWaitNanos = Math.max(longestWaitNanos, waitedNanos);
                 return;
             }
         }
@@ -79,6 +81,7 @@ public final class ConnectingClients {
     }
 
     private void onCrowd(long lastsNanos, long nowNanos) {
+        longestWaitNanos = isCrowd(nowNanos) ? longestWaitNanos : 0;
         hadCrowd = true;
         crowdUntilNanos = nowNanos + lastsNanos;
         tailUntilNanos = nowNanos + TAIL_NANOS;
@@ -92,5 +95,10 @@ public final class ConnectingClients {
 
     public synchronized boolean isCrowd(long nowNanos) {
         return hadCrowd && nowNanos - crowdUntilNanos < 0;
+    }
+
+    /** Returns the longest wait in the latest crowd, or 0 if only the number of connections has risen. */
+    public synchronized long longestWaitNanos() {
+        return longestWaitNanos;
     }
 }

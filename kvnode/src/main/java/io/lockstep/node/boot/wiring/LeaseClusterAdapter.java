@@ -19,8 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 
 /** Connects the renewal and the ages of leases with the Raft group and the replicated state. */
 record LeaseClusterAdapter(
@@ -58,18 +58,23 @@ record LeaseClusterAdapter(
     }
 
     @Override
-    public void notifyPeers(String kind) {
+    public long crowdWaitNanos() {
+        return connecting.longestWaitNanos();
+    }
+
+    @Override
+    public void notifyPeers(String kind, ByteString payload) {
         try (ReadView view = state.acquireView()) {
             view.members().stream()
                     .filter(member -> member.getMemberId() != memberId)
-                    .forEach(peer -> group.messenger().notify(peer.getMemberId(), kind, ByteString.EMPTY));
+                    .forEach(peer -> group.messenger().notify(peer.getMemberId(), kind, payload));
         }
     }
 
     @Override
-    public void onNotice(String kind, LongConsumer receiver) {
+    public void onNotice(String kind, ObjLongConsumer<ByteString> receiver) {
         group.messenger().handle(kind, (from, payload) -> {
-            receiver.accept(System.nanoTime());
+            receiver.accept(payload, System.nanoTime());
             return CompletableFuture.completedFuture(ByteString.EMPTY);
         });
     }

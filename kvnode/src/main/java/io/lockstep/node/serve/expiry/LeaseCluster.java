@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The operations that the lease code needs from the Raft group and the replicated state. Any thread may call these
@@ -27,11 +27,14 @@ public interface LeaseCluster {
     /** Whether a crowd of clients is connecting to this member, or logging in. Call it on every tick. */
     boolean hasWaitingCrowd(long nowNanos);
 
-    /** Sends all other members a notice without a payload. It may be lost. */
-    void notifyPeers(String kind);
+    /** The longest time that a client of that crowd has waited for a handshake or a log-in. */
+    long crowdWaitNanos();
 
-    /** Registers the receiver of one kind of notice. It gets the time of arrival, on an event loop. */
-    void onNotice(String kind, LongConsumer receiver);
+    /** Sends all other members a notice. It may be lost. */
+    void notifyPeers(String kind, ByteString payload);
+
+    /** Registers the receiver of one kind of notice. It gets the payload and the time of arrival, on an event loop. */
+    void onNotice(String kind, ObjLongConsumer<ByteString> receiver);
 
     /** Completes once this member has applied everything that was committed before the call. */
     CompletableFuture<?> catchUp(long deadlineNanos);

@@ -48,7 +48,7 @@ public final class LeaseExtender {
     /** Extends the leases by any new outage, and returns the length of that outage. */
     long onTick(LogProgress progress, long nowNanos) {
         long outageNanos = outages.observe(progress, commitPending.holdsElsewhere(nowNanos), nowNanos);
-        commitPending.sendIf(outages.leadsWithoutProgress(nowNanos) && clock.leases() > 0, nowNanos);
+        commitPending.sendIf(outages.leadsWithoutProgress(nowNanos) && clock.leases() > 0, 0, nowNanos);
         clock.extend(outageNanos, Math.max(outages.graceNanos(nowNanos), crowdGraceNanos(outageNanos, nowNanos)));
         reportOutage(outageNanos);
         return outageNanos;
@@ -56,7 +56,9 @@ public final class LeaseExtender {
 
     private long crowdGraceNanos(long outageNanos, long nowNanos) {
         boolean waitsHere = cluster.hasWaitingCrowd(nowNanos);
-        crowdWaits.sendIf(waitsHere, nowNanos);
+        long waitNanos = waitsHere ? cluster.crowdWaitNanos() : 0;
+        crowdWaits.sendIf(waitsHere, waitNanos, nowNanos);
+        reconnects.onWait(Math.max(waitNanos, crowdWaits.takeLargestValue()));
         boolean waits = waitsHere || crowdWaits.holdsElsewhere(nowNanos);
         // On the leases' clock, so that an outage does not use up the grace.
         long graceNanos = reconnects.observe(
@@ -69,10 +71,10 @@ public final class LeaseExtender {
         if (inGrace && !inCrowdGrace) {
             crowdGracesTotal.incrementAndGet();
             LOG.info(
-                    "no lease expires for now: a crowd of clients waits for handshakes or log-ins at {} member",
+                    "leases expire later for now: a crowd of clients is connecting to {} member",
                     waitsHere ? "this" : "another");
         } else if (!inGrace && inCrowdGrace) {
-            LOG.info("leases expire again: the grace for a crowd of clients is over");
+            LOG.info("leases expire on time again: the grace for a crowd of clients is over");
         }
         inCrowdGrace = inGrace;
     }

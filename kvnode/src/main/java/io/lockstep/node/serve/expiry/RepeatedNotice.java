@@ -1,13 +1,16 @@
 package io.lockstep.node.serve.expiry;
 
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Notifies all other members of a condition, and repeats the notice for as long as the condition is true.
  *
  * <p>A notice is never revoked. Instead it times out at the receiver, so it also expires if its sender dies. A notice
- * has no payload, so it gets through a link that drops large packets. Members that run release 0.6.0 neither send nor
- * read these notices.
+ * carries only one number, so it gets through a link that drops large packets. Members that run release 0.8.0 neither
+ * send nor read that number.
  */
 final class RepeatedNotice {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -19,25 +22,40 @@ final class RepeatedNotice {
     /** Used only by the clock thread. */
     private long nextNanos;
 
-    /** Written by the event loops that receive, read by the clock thread. */
+    /** Written by the event loops that receive, read by the clock thread, as is the next field. */
     private volatile long validUntilNanos;
+
+    private final AtomicLong largestValue = new AtomicLong();
 
     RepeatedNotice(LeaseCluster cluster, String kind, long nowNanos) {
         this.cluster = cluster;
         this.kind = kind;
         this.nextNanos = nowNanos;
         this.validUntilNanos = nowNanos;
-        cluster.onNotice(kind, receivedNanos -> validUntilNanos = receivedNanos + TIMEOUT_NANOS);
+        cluster.onNotice(kind, this::onReceived);
     }
 
-    void sendIf(boolean holds, long nowNanos) {
+    private void onReceived(ByteString payload, long receivedNanos) {
+        validUntilNanos = receivedNanos + TIMEOUT_NANOS;
+        if (payload.size() == Long.BYTES) {
+            largestValue.accumulateAndGet(payload.asReadOnlyByteBuffer().getLong(), Math::max);
+        }
+    }
+
+    void sendIf(boolean holds, long value, long nowNanos) {
         if (holds && nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + INTERVAL_NANOS;
-            cluster.notifyPeers(kind);
+            cluster.notifyPeers(
+                    kind, ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, value)));
         }
     }
 
     boolean holdsElsewhere(long nowNanos) {
         return nowNanos - validUntilNanos < 0;
+    }
+
+    /** Returns the largest number that has arrived since the last call, or 0. */
+    long takeLargestValue() {
+        return largestValue.getAndSet(0);
     }
 }

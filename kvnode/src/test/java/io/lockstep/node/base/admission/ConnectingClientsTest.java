@@ -3,10 +3,24 @@ package io.lockstep.node.base.admission;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectingClientsTest {
+    @Test
+    void longestWait_ofOneCrowd_isForgottenWithTheNext() {
+        ConnectingClients connecting = new ConnectingClients();
+        for (int i = 0; i < 30; i++) {
+            connecting.onWaitEnded(MILLISECONDS.toNanos(i == 25 ? 9_000 : 600), 0);
+        }
+        assertThat(connecting.longestWaitNanos()).isEqualTo(MILLISECONDS.toNanos(9_000));
+
+        connecting.onOpenConnections(0, MILLISECONDS.toNanos(3_000));
+        connecting.onOpenConnections(250, MILLISECONDS.toNanos(3_100));
+        assertThat(connecting.longestWaitNanos()).isZero();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "20, 500, 10, true",

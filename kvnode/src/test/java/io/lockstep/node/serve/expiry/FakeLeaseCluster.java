@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 
 /** One member's view of its cluster, which the test sets. */
 final class FakeLeaseCluster implements LeaseCluster {
@@ -27,8 +27,9 @@ final class FakeLeaseCluster implements LeaseCluster {
     int calls;
     int reachableVoters = 2;
     boolean hasWaitingCrowd;
-    Consumer<String> sentNotices = kind -> {};
-    final Map<String, LongConsumer> receivers = new HashMap<>();
+    long crowdWaitNanos;
+    BiConsumer<String, ByteString> sentNotices = (kind, payload) -> {};
+    final Map<String, ObjLongConsumer<ByteString>> receivers = new HashMap<>();
 
     @Override
     public boolean hasWaitingCrowd(long nowNanos) {
@@ -36,12 +37,17 @@ final class FakeLeaseCluster implements LeaseCluster {
     }
 
     @Override
-    public void notifyPeers(String kind) {
-        sentNotices.accept(kind);
+    public long crowdWaitNanos() {
+        return crowdWaitNanos;
     }
 
     @Override
-    public void onNotice(String kind, LongConsumer receiver) {
+    public void notifyPeers(String kind, ByteString payload) {
+        sentNotices.accept(kind, payload);
+    }
+
+    @Override
+    public void onNotice(String kind, ObjLongConsumer<ByteString> receiver) {
         receivers.put(kind, receiver);
     }
 

@@ -70,7 +70,7 @@ class LeaseAgeSyncTest {
         leaderClock.begins(new Lease(7, 30, 1, 0));
         leader.leadership = LEADS;
         leader.hasUnappliedEntries = true;
-        leader.sentNotices = kind -> cluster.receivers.get(kind).accept(nowNanos);
+        leader.sentNotices = (kind, payload) -> cluster.receivers.get(kind).accept(payload, nowNanos);
         cluster.leadership = new Leadership(1, 5, false);
         for (int tick = 0; tick < 1_000; tick++) {
             pass(20);

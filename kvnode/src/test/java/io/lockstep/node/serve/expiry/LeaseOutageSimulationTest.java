@@ -207,9 +207,9 @@ class LeaseOutageSimulationTest {
 
         Member(int id) {
             this.id = id;
-            view.sentNotices = kind -> connected().stream()
+            view.sentNotices = (kind, payload) -> connected().stream()
                     .filter(peer -> peer.id != id && condition != Condition.SILENT)
-                    .forEach(peer -> peer.view.receivers.get(kind).accept(nowNanos()));
+                    .forEach(peer -> peer.view.receivers.get(kind).accept(payload, nowNanos()));
             view.peers = (member, request) -> condition == Condition.SILENT
                     ? timeout()
                     : members.get(leader).ages.answer(nowNanos());

@@ -2,6 +2,7 @@ package io.lockstep.node.serve.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.state.lease.Lease;
 import java.time.Duration;
@@ -10,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member has led for ten minutes, and has just renewed 10,000 leases of 10 s. */
 class ReconnectGraceTest {
@@ -28,7 +31,7 @@ class ReconnectGraceTest {
     @BeforeEach
     void grant() {
         cluster.leadership = new Leadership(1, 5, true);
-        follower.sentNotices = kind -> cluster.receivers.get(kind).accept(nowNanos);
+        follower.sentNotices = (kind, payload) -> cluster.receivers.get(kind).accept(payload, nowNanos);
         secondsUntilAnExpiry(0, 0);
         IntStream.range(0, 10_000).forEach(id -> clock.begins(new Lease(id, 10, 1, 0)));
     }
@@ -79,6 +82,66 @@ class ReconnectGraceTest {
             nowNanos += TimeUnit.SECONDS.toNanos(1);
             sync.onTick(nowNanos);
         }
+    }
+
+    @Test
+    void crowd_thatRenewsNoLease_delaysAnExpiryByFiveSeconds() {
+        crowded = List.of(cluster);
+        cluster.reachableVoters--;
+        assertThat(secondsUntilAnExpiry(0, 1)).isEqualTo(10 + 5);
+    }
+
+    @Test
+    void crowd_thatRenewsNoLease_atAFollowerOfRelease080_delaysAnExpiryByFiveSeconds() {
+        crowded = List.of(follower);
+        follower.sentNotices = (kind, payload) -> cluster.receivers.get(kind).accept(ByteString.EMPTY, nowNanos);
+        cluster.reachableVoters--;
+        assertThat(secondsUntilAnExpiry(0, 1)).isEqualTo(10 + 5);
+    }
+
+    @Test
+    void crowd_thatStaysAfterTheLastOverdueRenewal_prolongsNothing() {
+        cluster.hasWaitingCrowd = true;
+        cluster.reachableVoters--;
+        pass(12);
+        clock.begins(new Lease(0, 10, 1, 1));
+
+        assertThat(secondsUntilAnExpiry(0, 0)).isEqualTo(10 + 1);
+    }
+
+    @Test
+    void overdueRenewal_rightAfterTheLoss_stopsExpiryForTenSeconds() {
+        pass(9);
+        cluster.hasWaitingCrowd = true;
+        cluster.reachableVoters--;
+        pass(2);
+        clock.begins(new Lease(0, 10, 1, 1));
+
+        assertThat(secondsUntilAnExpiry(0, 0)).isEqualTo(10 + 1);
+    }
+
+    /** The holders may be the last in the queues, behind clients without leases. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void crowd_thatWaitsLong_delaysAnExpiryByTheWaitInBothQueues(boolean atAFollower) {
+        crowded = List.of(atAFollower ? follower : cluster);
+        crowded.get(0).crowdWaitNanos = TimeUnit.SECONDS.toNanos(20);
+        cluster.reachableVoters--;
+        assertThat(secondsUntilAnExpiry(0, 1)).isEqualTo(10 + 5 + 2 * 20);
+    }
+
+    @Test
+    void longWait_ofAnEarlierGrace_delaysNoExpiry() {
+        cluster.reachableVoters--;
+        cluster.hasWaitingCrowd = true;
+        cluster.crowdWaitNanos = TimeUnit.SECONDS.toNanos(20);
+        pass(1);
+        cluster.hasWaitingCrowd = false;
+        cluster.crowdWaitNanos = 0;
+        pass(3);
+
+        crowded = List.of(cluster);
+        assertThat(secondsUntilAnExpiry(0, 1)).isEqualTo(10 + 5 - 4);
     }
 
     @Test
