@@ -302,8 +302,8 @@ final class KeyToolsTest {
     @Test
     void historyAndReplay_revisionTooLargeForAWatch_doNotTakeItForCompacted() {
         long first = put("huge/a", "v");
-        String longKey = "huge/" + "k".repeat(90_000);
-        for (int i = 0; i < 800; i++) {
+        String longKey = "huge/" + "k".repeat(60_000);
+        for (int i = 0; i < 1_200; i++) {
             put(longKey + i, "");
         }
         long deletion =

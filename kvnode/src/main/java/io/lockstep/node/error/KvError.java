@@ -74,7 +74,7 @@ public enum KvError {
             "lockstep: the lease has reached its limit of 100000 keys or 64 MiB: spread the keys over several leases"),
     TOO_MANY_LEASES(Code.RESOURCE_EXHAUSTED, "lockstep: too many leases"),
     TOO_MANY_USERS(Code.RESOURCE_EXHAUSTED, "lockstep: too many users, roles and permissions"),
-    KEY_TOO_LONG(Code.INVALID_ARGUMENT, "lockstep: the key is too long for the smallest member"),
+    KEY_TOO_LONG(Code.INVALID_ARGUMENT, "lockstep: the key is too long"),
     REVISION_TOO_LARGE(Code.RESOURCE_EXHAUSTED, "lockstep: the revision is too large for a watch"),
     TOO_MANY_ALARMS(Code.RESOURCE_EXHAUSTED, "lockstep: too many alarms"),
     LEASE_LIST_TOO_LONG(

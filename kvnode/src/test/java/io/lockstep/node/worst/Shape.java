@@ -13,7 +13,7 @@ enum Shape {
     INLINE_VALUES(6, (32 << 10) - 1),
     HUGE_VALUES(6, Sizes.REQUEST_BYTES),
     LONG_KEYS(16 << 10, 0),
-    /** The longest keys that a cluster with a small member accepts. */
+    /** The longest keys that a client may put. */
     HUGE_KEYS(64 << 10, 0);
 
     final int keyBytes;

@@ -54,7 +54,6 @@ public final class AckLevelWriter {
     private static final int REPEATED_ANSWER_BYTES = 3 << 19;
 
     private final LargeRequestLimiter repeatedTxns;
-    private final KeyLengthLimit keyLimit;
     private final NodeServices services;
     private final ResponseHeaderFactory headers;
     private final CommandSubmitter submitter;
@@ -64,7 +63,6 @@ public final class AckLevelWriter {
 
     public AckLevelWriter(NodeServices services, ResponseHeaderFactory headers, Authorization authorization) {
         this.repeatedTxns = new LargeRequestLimiter(services.admission(), "repeated_txns");
-        this.keyLimit = new KeyLengthLimit(services.members()::heaps);
         this.services = services;
         this.headers = headers;
         this.submitter = services.submitter();
@@ -78,7 +76,7 @@ public final class AckLevelWriter {
                     KvError.BATCH_INVALID,
                     "lockstep-request-id is for put, delete, txn, add, and the grant and revoke of a lease: leave it out here");
         }
-        keyLimit.check(command);
+        KeyLengthLimit.check(command);
         return authorization
                 .authorizeCommand(command, call)
                 .thenCompose(signed ->

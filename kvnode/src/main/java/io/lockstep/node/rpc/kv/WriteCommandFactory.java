@@ -18,7 +18,6 @@ import java.util.function.LongSupplier;
 /** Checks the request of a write, and returns its command. Plain calls and batches both use it. */
 public final class WriteCommandFactory {
     private final LeaseCountLimit leaseLimit;
-    private final KeyLengthLimit keyLimit;
     private final RequestValidator validator;
     private final NodeServices node;
     private final Authorization authorization;
@@ -27,7 +26,6 @@ public final class WriteCommandFactory {
     public WriteCommandFactory(
             RequestValidator validator, NodeServices node, Authorization authorization, LongSupplier grantsInFlight) {
         this.leaseLimit = new LeaseCountLimit(node.members()::heaps, grantsInFlight);
-        this.keyLimit = new KeyLengthLimit(node.members()::heaps);
         this.validator = validator;
         this.node = node;
         this.authorization = authorization;
@@ -36,7 +34,7 @@ public final class WriteCommandFactory {
     /** @throws KvException.Rejected if the request is invalid by itself */
     public Command.Builder of(Write write, RpcCall call) {
         Command.Builder command = commandOf(write, call);
-        keyLimit.check(command);
+        KeyLengthLimit.check(command);
         return command;
     }
 

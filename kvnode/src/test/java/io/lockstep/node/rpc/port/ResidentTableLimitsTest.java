@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmType;
@@ -12,13 +11,10 @@ import io.lockstep.api.AuthGrpc;
 import io.lockstep.api.AuthRoleAddRequest;
 import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.ClusterGrpc;
-import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.MemberAddRequest;
-import io.lockstep.api.PutRequest;
-import io.lockstep.api.TxnRequest;
 import io.lockstep.api.auth.UserAddOptions;
 import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.error.KvError;
@@ -64,35 +60,6 @@ class ResidentTableLimitsTest {
 
         assertThatThrownBy(() -> LeaseGrpc.newBlockingStub(port.channel()).leaseGrant(grant))
                 .hasMessageContainingAll("there are 2047, and member tiny with its heap of 1 MiB holds 2048", ADVICE);
-    }
-
-    @Test
-    void keys_withASmallHeapOnALargeMachine_areNotLimited() {
-        KVGrpc.newFutureStub(port.channel())
-                .put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFrom(new byte[65_537]))
-                        .build());
-        awaitProposals(1);
-    }
-
-    @Test
-    void keys_alsoInNestedTransactions_areLimitedByTheSmallestMember() {
-        port.node.heaps = new MemberHeaps(
-                port.node.heaps.own(), List.of(new MemberHeaps.Heap("tiny", 448 << 20, 512 << 20, true)));
-        TxnRequest.Builder txn = TxnRequest.newBuilder();
-        PutRequest.Builder put = txn.addSuccessBuilder()
-                .getRequestTxnBuilder()
-                .addFailureBuilder()
-                .getRequestPutBuilder();
-        put.setKey(ByteString.copyFrom(new byte[65_536]));
-        KVGrpc.newFutureStub(port.channel()).txn(txn.build());
-        awaitProposals(1);
-
-        port.node.silent = false;
-        put.setKey(ByteString.copyFrom(new byte[65_537]));
-        assertThatThrownBy(() -> KVGrpc.newBlockingStub(port.channel()).txn(txn.build()))
-                .hasMessageContainingAll(
-                        KvError.KEY_TOO_LONG.text(), "65537 bytes, and member tiny", "a limit of 1 GiB");
     }
 
     @Test
