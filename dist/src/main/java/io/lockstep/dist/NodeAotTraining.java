@@ -1,6 +1,8 @@
 package io.lockstep.dist;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.AuthGrpc;
+import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
@@ -51,6 +53,7 @@ public final class NodeAotTraining {
                 .timing(Duration.ofMillis(100), Duration.ofSeconds(1))
                 .start()) {
             done = use(cluster.endpoints(), puts);
+            hashPassword(cluster);
             int leader = cluster.awaitLeader();
             cluster.kill(leader);
             cluster.restart(leader);
@@ -74,6 +77,15 @@ public final class NodeAotTraining {
         } finally {
             DurableFiles.delete(folder);
         }
+    }
+
+    /** Loading bcrypt's classes from their jars would make a member's first password half as expensive again. */
+    private static void hashPassword(EmbeddedCluster cluster) {
+        AuthGrpc.newBlockingStub(cluster.channel(0))
+                .userAdd(AuthUserAddRequest.newBuilder()
+                        .setName("rehearsal")
+                        .setPassword("rehearsal")
+                        .build());
     }
 
     /** Stops the leader while calls are in flight, some of them slow, so that a real handover loads no class while writes wait. */
