@@ -21,7 +21,7 @@ public record HostPort(String host, int port, boolean tls) {
     private static final int UNIX_SOCKET = -1;
 
     /** The pattern for a host name allows underscores: the standard forbids them, but Docker Compose generates them. */
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]*");
+    private static final Pattern NAME = Pattern.compile("\\w[\\w-]*+(?:\\.[\\w-]++)*+\\.?");
 
     /**
      * Parses {@code http://host:port} or {@code https://host:port}.

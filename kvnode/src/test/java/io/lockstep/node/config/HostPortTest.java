@@ -39,6 +39,8 @@ class HostPortTest {
                 "http://[::1]",
                 "http://[127.0.0.1]:1",
                 "http://a b:1",
+                "http://.svc:1",
+                "http://n1..svc:1",
                 "http://:1",
                 "http://a:1/x",
                 "http://a:1:2",
