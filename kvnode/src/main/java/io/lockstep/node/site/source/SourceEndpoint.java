@@ -31,6 +31,8 @@ final class SourceEndpoint {
     private static final long PING_SECONDS = 10;
     /** The minimum time between forced reconnects. gRPC's own backoff grows to two minutes. */
     private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** gRPC waits for ever for a server that accepts a connection and says nothing. With TLS, Netty waits this long. */
+    private static final long MAX_CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HostPort address;
     private final SiteAccess access;
@@ -45,6 +47,9 @@ final class SourceEndpoint {
     private volatile boolean fitsNative;
 
     private long reconnectedNanos;
+    /** When the channel was last seen connected or idle, or began afresh. */
+    private long connectingSinceNanos = System.nanoTime();
+
     private boolean closed;
 
     /**
@@ -81,7 +86,26 @@ final class SourceEndpoint {
             reconnectedNanos = System.nanoTime();
             usable.resetConnectBackoff();
         }
+        endHangingAttempt(usable);
         return usable;
+    }
+
+    private void endHangingAttempt(ManagedChannel usable) {
+        ConnectivityState state = usable.getState(false);
+        long nowNanos = System.nanoTime();
+        if (state == ConnectivityState.READY || state == ConnectivityState.IDLE) {
+            connectingSinceNanos = nowNanos;
+        } else if (!address.tls() && nowNanos - connectingSinceNanos > MAX_CONNECTING_NANOS) {
+            connectingSinceNanos = nowNanos;
+            usable.enterIdle();
+        }
+    }
+
+    /** Makes the next call look the name up again, and open a new connection. Open calls continue. */
+    synchronized void disconnect() {
+        if (channel != null) {
+            channel.enterIdle();
+        }
     }
 
     private void replaceWith(ManagedChannel fresh) {

@@ -19,11 +19,15 @@ import io.lockstep.api.auth.Permission;
 import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.base.loops.EventLoops;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.config.TlsFiles;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,6 +92,27 @@ class SourceClientTest {
                         .ignoreExceptions()
                         .until(() -> client.head(TIMEOUT).get().revision() == revision);
                 assertThat(client.endpointUrl()).isEqualTo(source.endpoint(cutOff));
+            }
+        }
+    }
+
+    @Test
+    void source_atAnAddressThatASilentServerHad_isReached(@TempDir Path directory) throws Exception {
+        int port = TestPortAllocator.take();
+        String url = "http://127.0.0.1:" + port;
+        Duration briefly = Duration.ofSeconds(1);
+        try (SourceClient client = client(List.of(url), SiteAccess.NONE)) {
+            Socket held;
+            try (ServerSocket silent = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                client.head(briefly);
+                held = silent.accept();
+            }
+            try (held;
+                    KvNode node = KvNode.start(
+                            NodeConfig.embedded(directory).clientUrls(url).build())) {
+                await().atMost(Duration.ofSeconds(60))
+                        .ignoreExceptions()
+                        .until(() -> client.head(briefly).get().revision() == 1 && node.isLeader());
             }
         }
     }
