@@ -11,6 +11,7 @@ import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.ShareStatusRequest;
 import io.lockstep.proto.share.SharesGrpc;
 import io.lockstep.proto.site.FollowSiteRequest;
+import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SiteStatusResponse;
 import io.lockstep.proto.site.SitesGrpc;
@@ -89,6 +90,26 @@ final class MovedSiteTest {
                     .untilAsserted(() -> assertThat(known.get())
                             .containsExactlyInAnyOrder(loadBalancer, clientUrls.get("a"), clientUrls.get("b")));
         }
+    }
+
+    @Test
+    void standby_thatAlsoListensOnAUnixSocket_registersItsOtherAddress() {
+        String url = newUrl();
+        start("a", "a");
+        nodes.start(nodes.settings("standby", "standby").clientUrls("unix:" + folder.resolve("s"), url));
+
+        NamedNodes.served(() -> standby()
+                .follow(FollowSiteRequest.newBuilder()
+                        .addEndpoints(clientUrls.get("a"))
+                        .build()));
+
+        var source = SitesGrpc.newBlockingStub(nodes.node("a").channel());
+        await().atMost(NamedNodes.TIMEOUT)
+                .untilAsserted(() -> assertThat(source.status(SiteStatusRequest.getDefaultInstance())
+                                .getRecord()
+                                .getStandbysList())
+                        .flatExtracting(Site::getEndpointsList)
+                        .containsExactly(url));
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.lockstep.node.rpc.DiskQuota;
 import io.lockstep.node.rpc.ShareLinkReporter;
 import io.lockstep.node.site.share.LocalSharingNode;
 import io.lockstep.node.site.share.ShareLinkSupervisor;
+import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.apply.CommandKind;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.apply.MembershipQuorumChecks;
@@ -85,9 +86,10 @@ final class SharedPrefixAdapter implements LocalSharingNode, ShareLinkReporter {
 
     @Override
     public PullRequest introduced(PullRequest request) {
-        List<String> urls = MembershipQuorumChecks.staying(state.level().members())
-                .flatMap(member -> member.getClientUrlsList().stream())
-                .toList();
+        List<String> urls = SourceClient.callable(
+                MembershipQuorumChecks.staying(state.level().members())
+                        .flatMap(member -> member.getClientUrlsList().stream())
+                        .toList());
         return request.toBuilder()
                 .setClusterId(replication.localSiteContext.setup().clusterId())
                 .addAllEndpoints(PeerRelocationRules.bounded(urls))

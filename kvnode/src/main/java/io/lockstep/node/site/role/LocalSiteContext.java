@@ -7,6 +7,7 @@ import io.lockstep.node.serve.propose.AccessChangeLog;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.apply.FeatureLevel;
@@ -77,10 +78,10 @@ public record LocalSiteContext(
     SiteState stateIn(ReadView view) {
         Site site = Site.newBuilder()
                 .setClusterId(setup.clusterId())
-                .addAllEndpoints(MembershipQuorumChecks.staying(view.members())
+                .addAllEndpoints(SourceClient.callable(MembershipQuorumChecks.staying(view.members())
                         .map(MemberRecord::getClientUrlsList)
                         .flatMap(List::stream)
-                        .toList())
+                        .toList()))
                 .build();
         SiteFitness fitness = SiteFitness.newBuilder()
                 .setAuthEnabled(view.permissions().enabled())

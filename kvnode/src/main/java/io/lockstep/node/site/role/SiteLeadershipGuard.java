@@ -7,6 +7,7 @@ import io.lockstep.node.site.rules.OperatorAdvice;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteLeaseFence;
 import io.lockstep.node.site.source.RemoteSiteClients;
+import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
@@ -152,13 +153,18 @@ public final class SiteLeadershipGuard implements AutoCloseable {
         }
         long nowNanos = System.nanoTime();
         return CompletableFuture.allOf(named.stream()
-                .filter(site -> site.getEndpointsCount() > 0)
+                .filter(site -> !endpointsOf(site).isEmpty())
                 .map(site -> peers.computeIfAbsent(site, this::connect).ask(nowNanos))
                 .toArray(CompletableFuture[]::new));
     }
 
     private RemoteSitePoller connect(Site site) {
-        return new RemoteSitePoller(self, fence, site, others.clientOf(SiteEndpoints.current(site)));
+        return new RemoteSitePoller(self, fence, site, others.clientOf(endpointsOf(site)));
+    }
+
+    /** The record also holds endpoints that another site has reported, and those may be invalid. */
+    private static List<String> endpointsOf(Site site) {
+        return SourceClient.callable(SiteEndpoints.current(site));
     }
 
     private synchronized List<RemoteSitePoller.PollResult> seen() {

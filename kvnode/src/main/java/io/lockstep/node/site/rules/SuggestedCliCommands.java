@@ -39,7 +39,8 @@ public final class SuggestedCliCommands {
     }
 
     public static String forget(Site at, Site other) {
-        return command("forget " + SiteEndpoints.current(other).get(0), at);
+        return command(
+                "forget " + SiteEndpoints.current(other).stream().findFirst().orElse("ENDPOINT"), at);
     }
 
     static String status(Site at) {

@@ -97,10 +97,21 @@ public final class SourceClient implements AutoCloseable {
         this.options = CallOptions.DEFAULT.withStreamTracerFactory(new ReceivedBytesCounter(received));
     }
 
+    /** Returns the endpoints that another site can call, without Unix sockets and invalid ones. */
+    public static List<String> callable(List<String> endpoints) {
+        return endpoints.stream()
+                .filter(endpoint -> HostPort.tryParse(withScheme(endpoint)).isPresent())
+                .toList();
+    }
+
+    private static String withScheme(String endpoint) {
+        return endpoint.contains("://") ? endpoint : "http://" + endpoint;
+    }
+
     /** @throws IllegalArgumentException if the endpoint is invalid; the message quotes it and lists the valid forms */
     public static HostPort address(String endpoint) {
         try {
-            return HostPort.parse("endpoints", endpoint.contains("://") ? endpoint : "http://" + endpoint);
+            return HostPort.parse("endpoints", withScheme(endpoint));
         } catch (ConfigException e) {
             throw new IllegalArgumentException(
                     "endpoint \"" + endpoint + "\" must have the form http://host:port, https://host:port or host:port",
@@ -371,6 +382,7 @@ public final class SourceClient implements AutoCloseable {
      * that has taken a member's former address.
      */
     public void tryNextEndpoint() {
+        endpoint().disconnect();
         current.updateAndGet(index -> (index + 1) % endpoints.size());
     }
 
