@@ -56,6 +56,11 @@ record StandbyShareReplica(SharedPrefixWriter prefix) {
 
     /** Stores a page that the source has read at this revision, and returns the record afterwards. */
     Share store(InheritedPage page, long sourceRevision) {
+        if (page.getSequencesCount() < page.getRowsCount()
+                || page.getRowsList().stream().anyMatch(row -> row.getVersionsCount() == 0)) {
+            throw ShareErrorMessages.refused("the source has sent a malformed page of shared rows: check that it runs a"
+                    + " released version of Lockstep, and see its log");
+        }
         for (int i = 0; i < page.getRowsCount(); i++) {
             prefix.inherit(page.getRows(i), page.getSequences(i));
         }
