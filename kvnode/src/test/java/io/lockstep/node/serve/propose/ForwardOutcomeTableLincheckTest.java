@@ -5,7 +5,6 @@ import static io.lockstep.node.Interleavings.inParallel;
 import static io.lockstep.node.Interleavings.require;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.serve.propose.ForwardOutcomeTable.Key;
 import io.lockstep.proto.forward.ForwardId;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -15,8 +14,10 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 @Tag("lincheck")
 class ForwardOutcomeTableLincheckTest {
-    private static final Key KEY = new Key(1, 2, ForwardId.getDefaultInstance());
-    private static final Key OF_NEXT_TERM = new Key(2, 2, ForwardId.getDefaultInstance());
+    private static final ForwardOutcomeTable.Key KEY =
+            new ForwardOutcomeTable.Key(1, 2, ForwardId.getDefaultInstance());
+    private static final ForwardOutcomeTable.Key OF_NEXT_TERM =
+            new ForwardOutcomeTable.Key(2, 2, ForwardId.getDefaultInstance());
 
     private static final class Request {
         private final ForwardOutcomeTable table = new ForwardOutcomeTable();
