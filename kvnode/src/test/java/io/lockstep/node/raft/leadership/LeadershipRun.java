@@ -12,6 +12,7 @@ final class LeadershipRun {
     private static final long RECOVERY_MILLIS = 5_000;
 
     private static final long STEP_DOWN_MILLIS = 1_600;
+    private static final long LOSS_MEMORY_MILLIS = 6_000;
     private static final long REST_MILLIS = 3_000;
 
     final SimulatedCluster cluster;
@@ -90,12 +91,22 @@ final class LeadershipRun {
     }
 
     private void checkFirstLeader() {
-        mayLoseTerm |= majorities.stream().noneMatch(set -> (set & 1) == 1 && isHealthyAndConnected(set))
+        mayLoseTerm |= majorities.stream()
+                        .noneMatch(set -> (set & 1) == 1 && isHealthyAndConnected(set) && !hasRecentLoss(set))
                 || cluster.faults.stream()
                         .anyMatch(fault -> fault.member() == 1
                                 && fault.kind().movesLeadership()
                                 && cluster.now >= fault.fromMillis());
         require(mayLoseTerm || (term() == 1 && cluster.member(1).raft.leads()), "a healthy leader loses its term");
+    }
+
+    /** A leader can't see that a link has stopped losing packets, so {@link PacketLossRule} remembers each loss. */
+    private boolean hasRecentLoss(int set) {
+        return cluster.faults.stream()
+                .anyMatch(fault -> fault.kind() == Kind.WRONG_MTU
+                        && (set >> (fault.member() - 1) & 1) == 1
+                        && cluster.now >= fault.fromMillis()
+                        && cluster.now - LOSS_MEMORY_MILLIS <= fault.untilMillis());
     }
 
     private void checkMember(SimulatedMember member) {
