@@ -25,7 +25,8 @@
   </developers>
 
   <properties>
-    <grpc.version>1.86.0</grpc.version>
+    <!-- gRPC 1.86 needs a class of the newest Netty, so it fails with the versions that Spring Boot selects. -->
+    <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
     <jraft.version>1.4.1</jraft.version>

@@ -15,10 +15,10 @@ final class OutdatedLibraries {
     /** docs/use/embedding.md has the same versions. */
     private static final List<Library> LIBRARIES = List.of(
             new Library("rocksdbjni", "org/rocksdb/RocksDB", "11.14.0", "11.14.0"),
-            new Library("grpc-api", "io/grpc/Status", "1.83.1", "1.86.0"),
-            new Library("grpc-core", "io/grpc/internal/GrpcUtil", "1.83.1", "1.86.0"),
-            new Library("grpc-netty", "io/grpc/netty/NettyServerBuilder", "1.83.1", "1.86.0"),
-            new Library("grpc-stub", "io/grpc/stub/ClientCalls", "1.83.1", "1.86.0"),
+            new Library("grpc-api", "io/grpc/Status", "1.83.1", "1.85.1"),
+            new Library("grpc-core", "io/grpc/internal/GrpcUtil", "1.83.1", "1.85.1"),
+            new Library("grpc-netty", "io/grpc/netty/NettyServerBuilder", "1.83.1", "1.85.1"),
+            new Library("grpc-stub", "io/grpc/stub/ClientCalls", "1.83.1", "1.85.1"),
             new Library("netty-transport", "io/netty/channel/Channel", "4.1.135", "4.2.22"),
             new Library("netty-codec-http2", "io/netty/handler/codec/http2/Http2Stream", "4.1.135", "4.2.22"),
             new Library("protobuf-java", "com/google/protobuf/Message", "3.25.9", "4.37.1"));

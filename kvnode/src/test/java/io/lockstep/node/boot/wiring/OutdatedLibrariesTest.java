@@ -28,7 +28,7 @@ class OutdatedLibrariesTest {
         };
         try (URLClassLoader loader = new URLClassLoader(jars, null)) {
             assertThat(OutdatedLibraries.explain(missingMethod, loader).orElseThrow())
-                    .contains("with rocksdbjni 7.10.2 (use 11.14.0), grpc-core 1.60.0 (use 1.83.1 to 1.86.0): import");
+                    .contains("with rocksdbjni 7.10.2 (use 11.14.0), grpc-core 1.60.0 (use 1.83.1 to 1.85.1): import");
             assertThat(OutdatedLibraries.explain(new IOException("the port is taken"), loader))
                     .isEmpty();
         }
