@@ -89,6 +89,9 @@
                 <delete>
                   <fileset dir="${bundled.jars}" includes="lockstep-kvnode-*.jar"/>
                 </delete>
+                <java classname="io.lockstep.isolated.build.RocksDbSymbolIsolator" classpath="${project.build.outputDirectory}" failonerror="true" fork="true">
+                  <arg file="${bundled.jars}/rocksdbjni-${rocksdb.version}.jar"/>
+                </java>
                 <!-- The classes of this module that run next to the server. -->
                 <echo file="${project.build.directory}/configurator" message="io.lockstep.node.embedded.IsolatedLogConfigurator"/>
                 <zip destfile="${bundled.jars}/lockstep-isolated-server.jar" modificationtime="${project.build.outputTimestamp}">
@@ -118,6 +121,7 @@
           </archive>
           <excludes>
             <exclude>io/lockstep/node/**</exclude>
+            <exclude>io/lockstep/isolated/build/**</exclude>
           </excludes>
         </configuration>
       </plugin>
