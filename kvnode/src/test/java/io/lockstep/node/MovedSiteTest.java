@@ -15,6 +15,7 @@ import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SiteStatusResponse;
 import io.lockstep.proto.site.SitesGrpc;
+import io.lockstep.proto.site.YieldSiteRequest;
 import io.lockstep.proto.timeline.SiteEndpoints;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,7 +94,7 @@ final class MovedSiteTest {
     }
 
     @Test
-    void standby_thatAlsoListensOnAUnixSocket_registersItsOtherAddress() {
+    void standby_thatAlsoListensOnAUnixSocket_registersAndTakesOverAtItsOtherAddress() {
         String url = newUrl();
         start("a", "a");
         nodes.start(nodes.settings("standby", "standby").clientUrls("unix:" + folder.resolve("s"), url));
@@ -110,6 +111,14 @@ final class MovedSiteTest {
                                 .getStandbysList())
                         .flatExtracting(Site::getEndpointsList)
                         .containsExactly(url));
+
+        Site successor = Site.newBuilder()
+                .addEndpoints("unix://" + folder.resolve("s"))
+                .addEndpoints(url)
+                .build();
+        NamedNodes.served(() ->
+                source.yield(YieldSiteRequest.newBuilder().setTo(successor).build()));
+        nodes.put("standby", "leads");
     }
 
     @Test

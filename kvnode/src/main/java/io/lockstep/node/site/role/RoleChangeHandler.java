@@ -107,7 +107,12 @@ public final class RoleChangeHandler {
                 .isEmpty();
     }
 
-    public CompletableFuture<SetSite> yieldTo(Site successor) {
+    public CompletableFuture<SetSite> yieldTo(Site named) {
+        // Clients name all URLs that the successor's members advertise, including Unix sockets.
+        List<String> callable = SourceClient.callable(named.getEndpointsList());
+        Site successor = callable.isEmpty()
+                ? named
+                : named.toBuilder().clearEndpoints().addAllEndpoints(callable).build();
         SiteState before = self.state();
         if (!before.leads()) {
             Site source = before.record().getSource();
