@@ -106,7 +106,8 @@ final class RecoverTest {
         DurableFiles.delete(data(n4));
         n1.done("get", "k");
 
-        assertThat(recover(n4, "--endpoints", "10.0.0.1:2379", "--yes").err()).contains("--lost n5");
+        // Three running voters are a majority of five, so n4 alone could be replaced too.
+        done(recover(n4, "--endpoints", "10.0.0.1:2379", "--dry-run"));
         done(recover(n4, "--endpoints", "10.0.0.1:2379", "--lost", "n5", "--dry-run"));
         assertThat(data(n4)).doesNotExist();
         assertThat(n1.done("member", "list").lines()).hasSize(5);
