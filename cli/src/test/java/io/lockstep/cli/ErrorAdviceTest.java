@@ -61,6 +61,7 @@ final class ErrorAdviceTest {
         compact 2                        | compacted; the history before revision 2 is already discarded
         get a --consistency revision:999 | has not reached revision 999: give --consistency
         put a b --lease 600              | lease not found; the lease has ended, or never existed
+        member add n --peer-urls a:2380  | write each peer URL as http://HOST:PORT
         lease revoke 600                 | "kv lease grant SECONDS"
         """)
     void refusal_isFollowedByAdviceOnWhatWasTyped(String words, String advice) {

@@ -23,8 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** A peer URL that can't be dialled is refused. One that release 0.8.0 has put into the log stops no member. */
 @Tag("full")
 final class MistypedPeerUrlTest {
-    private static final List<String> MISTYPED =
-            List.of("http://.peers.invalid:2380", "http://$NEW_IP:2380", "http://ann@127.0.0.1:2380");
+    private static final List<String> MISTYPED = List.of(
+            "http://.peers.invalid:2380",
+            "http://$NEW_IP:2380",
+            "http://ann@127.0.0.1:2380",
+            "http://127.0.0.256:2380");
     private static final String[] NAMES = {"a", "b", "c"};
 
     @TempDir

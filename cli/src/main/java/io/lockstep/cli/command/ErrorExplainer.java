@@ -200,6 +200,9 @@ public final class ErrorExplainer {
             return "the lease has ended, or never existed: \"kv lease grant SECONDS\" creates one and prints its id,"
                     + " which is hexadecimal";
         }
+        if (text.endsWith("etcdserver: given member URLs are invalid")) {
+            return "write each peer URL as http://HOST:PORT or https://HOST:PORT, with nothing after the port";
+        }
         if (text.startsWith("gRPC message exceeds maximum size")) {
             return "the members' --max-request-bytes limits a request, to 1.5 MiB by default";
         }

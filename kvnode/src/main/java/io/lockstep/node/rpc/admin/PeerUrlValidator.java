@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.admin;
 
+import com.google.common.net.InetAddresses;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -44,11 +45,15 @@ final class PeerUrlValidator {
             throw new KvException.Rejected(KvError.MEMBER_URLS_INVALID); // etcd's clients match this text
         }
         return HostPort.tryParse(text)
-                .filter(url -> PeerAddress.isValidHost(url.host()))
+                .filter(url -> PeerAddress.isValidHost(url.host()) && !isMistypedIpv4(url.host()))
                 .orElseThrow(() -> new KvException.Rejected(
                         KvError.MEMBER_URLS_INVALID,
                         "\"" + text.strip()
                                 + "\" must be a host name or an address that the others can reach, and a port"))
                 .url();
+    }
+
+    private static boolean isMistypedIpv4(String host) {
+        return host.matches("[0-9]+\\.[0-9.]*") && !InetAddresses.isInetAddress(host);
     }
 }
