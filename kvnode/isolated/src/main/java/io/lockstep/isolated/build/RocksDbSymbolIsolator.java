@@ -66,9 +66,9 @@ public final class RocksDbSymbolIsolator {
         int end = start + (int) elf.getLong(table + SECTION_SIZE_AT);
         for (int symbol = start; symbol < end; symbol += SYMBOL_BYTES) {
             int info = Byte.toUnsignedInt(elf.get(symbol + SYMBOL_INFO_AT));
-            if (info >> 4 == STB_GNU_UNIQUE
+            if ((info >> 4) == STB_GNU_UNIQUE
                     && textAt(elf, names + elf.getInt(symbol)).contains("rocksdb")) {
-                elf.put(symbol + SYMBOL_INFO_AT, (byte) (STB_WEAK << 4 | (info & 0xf)));
+                elf.put(symbol + SYMBOL_INFO_AT, (byte) ((STB_WEAK << 4) | (info & 0xf)));
             }
         }
     }
