@@ -78,6 +78,6 @@ public final class RocksDbSymbolIsolator {
         while (elf.get(end) != 0) {
             end++;
         }
-        return new String(elf.array(), start, end - start, StandardCharsets.US_ASCII);
+        return StandardCharsets.US_ASCII.decode(elf.slice(start, end - start)).toString();
     }
 }
