@@ -9,8 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,20 +69,22 @@ class EtcdctlWatchTest {
         Process process = builder.redirectOutput(output.toFile())
                 .redirectErrorStream(true)
                 .start();
+        // The history has the values of earlier watches, so each watch waits for a value of its own.
+        String value = "last" + arguments.hashCode();
+        String encoded = Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.US_ASCII));
+        Pattern upToValue = Pattern.compile("(?s).*?(" + value + "|" + Pattern.quote(encoded) + ")[^\n]*\n");
+        Matcher printed = upToValue.matcher("");
         try {
             await().atMost(Duration.ofSeconds(20)).until(() -> Files.size(output) > 0);
-            calls.run(Etcdctl.Command.of("put k/1 last"), endpoint);
-            await().atMost(Duration.ofSeconds(20)).until(() -> {
-                String text = read(output);
-                return text.contains("last") || text.contains("bGFzdA==");
-            });
-            await().atMost(Duration.ofSeconds(20)).until(() -> read(output).endsWith("\n"));
+            calls.run(Etcdctl.Command.of("put k/1 " + value), endpoint);
+            await().atMost(Duration.ofSeconds(20))
+                    .until(() -> printed.reset(read(output)).lookingAt());
         } finally {
             process.destroyForcibly();
             process.waitFor(10, TimeUnit.SECONDS);
         }
         return arguments + "\n"
-                + read(output)
+                + printed.group()
                         .replaceAll("(\"(cluster|member)_id\":|\"(Cluster|Member)ID\" : )\\d+", "$1ID")
                         .replaceAll("(\"raft_term\":|\"RaftTerm\" : )\\d+", "$1N");
     }
