@@ -190,6 +190,21 @@ final class MovedMemberTest {
         requireAllServe();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    void allMembers_areUpdatedToWrongPortsAndRestart_serveAndCanBeCorrected(String scheme) {
+        bootstrap(scheme);
+        NAMES.forEach(name -> update(name, newUrl(scheme)));
+        NAMES.forEach(this::write);
+
+        NAMES.forEach(name -> nodes.node(name).close());
+        NAMES.forEach(name -> nodes.start(settings(name)));
+
+        NAMES.forEach(this::write);
+        NAMES.forEach(name -> update(name, urls.get(name)));
+        requireAllServe();
+    }
+
     @Test
     void newMember_atTheOldAddressOfAMovedOne_joinsAndBothServe() {
         bootstrap("http");

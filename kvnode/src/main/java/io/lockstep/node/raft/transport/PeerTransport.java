@@ -1,6 +1,7 @@
 package io.lockstep.node.raft.transport;
 
 import com.alipay.sofa.jraft.error.RemotingException;
+import com.google.common.collect.Streams;
 import com.google.protobuf.Message;
 import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.loops.DaemonThreads;
@@ -19,6 +20,7 @@ import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import io.lockstep.proto.peer.Lane;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -442,7 +444,7 @@ public final class PeerTransport implements AutoCloseable {
             try {
                 long peerId = link.peer().memberId();
                 PeerRoute route = members.routeTo(link.peer());
-                link.connector().follow(route, unlistedAddresses(link.peer(), route));
+                link.connector().follow(route, unlistedAddresses(link.peer(), route, members));
                 link.connector().followInbound(server.hasStreamOf(link.peer()));
                 link.tick(now, timeouts.connectionExtensionNanos(peerId), cpu.extensionNanos(peerId));
             } catch (RuntimeException e) {
@@ -452,8 +454,12 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** Returns further addresses of a peer: those in this member's settings, and those that the peer advertises. */
-    private List<PeerAddress> unlistedAddresses(PeerMember peer, PeerRoute route) {
+    /**
+     * Returns further addresses of a peer: those in this member's settings, and those that the peer advertises. If the
+     * member list is wrong about this member, the peer can't connect to advertise anything. Should the list be wrong
+     * about the peer too, only the address with which the peer joined can bring the two together.
+     */
+    private List<PeerAddress> unlistedAddresses(PeerMember peer, PeerRoute route, GroupMembers members) {
         Stream<PeerAddress> fromSettings =
                 config
                         .port()
@@ -462,8 +468,16 @@ public final class PeerTransport implements AutoCloseable {
                         .stream()
                         .map(address -> new PeerAddress(
                                 address.host(), address.port(), peer.address().incarnation()));
-        return Stream.concat(fromSettings, server.advertisedBy(peer.memberId()).stream())
+        Stream<PeerAddress> original = isListedElsewhere(members) ? Stream.of(peer.address()) : Stream.empty();
+        return Streams.concat(fromSettings, server.advertisedBy(peer.memberId()).stream(), original)
                 .toList();
+    }
+
+    private boolean isListedElsewhere(GroupMembers members) {
+        List<PeerAddress> advertised = config.port().advertised();
+        return Collections.disjoint(
+                members.routeTo(config.me()).addresses(),
+                advertised.isEmpty() ? List.of(config.me().address()) : advertised);
     }
 
     private void onReady(PeerMember peer) {
