@@ -17,6 +17,7 @@ import io.lockstep.console.data.KeyEditor;
 import io.lockstep.console.data.LeaseTable;
 import io.lockstep.console.data.PrefixUsageCounter;
 import io.lockstep.console.data.WatchLongPoll;
+import io.lockstep.console.fault.FaultAuthorizer;
 import io.lockstep.console.fault.FaultButtonDispatcher;
 import io.lockstep.console.fault.FaultInjector;
 import io.lockstep.console.http.ConsoleHttpServer;
@@ -36,6 +37,7 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
     private final Map<String, Function<RequestFields, Object>> rows = new HashMap<>();
     private final ClusterMonitor monitor;
     private final FaultInjector faults;
+    private final FaultAuthorizer faultAuthorizer;
     private final boolean readOnly;
 
     /** What the page polls. */
@@ -48,6 +50,8 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
     ApiRoutes(ClusterMonitor monitor, FaultInjector faults, boolean readOnly) {
         this.monitor = monitor;
         this.faults = faults;
+        this.faultAuthorizer =
+                new FaultAuthorizer(site -> monitor.bestInformedMember(site).client());
         this.readOnly = readOnly;
         reads("update", in -> update(in.number("after")));
         reads("list", in -> new KeyBrowser(site(in), in.bytes("prefix")).list(in.bytes("from")));
@@ -129,7 +133,7 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
     }
 
     private FaultButtonDispatcher faultButtons() {
-        return new FaultButtonDispatcher(monitor.view(), faults);
+        return new FaultButtonDispatcher(monitor.view(), faults, faultAuthorizer);
     }
 
     private KvClient site(RequestFields in) {

@@ -161,14 +161,48 @@ final class ConsoleCommandTest {
         new LocalClusterFile("token", List.of(URI.create(cluster.endpoint(0)).getPort())).write(local);
         try (RunningConsole own = new RunningConsole(folder, "console --dir " + local)) {
             own.site();
-            assertThat(own.update().buttons().get(member).offered())
-                    .containsExactly(FaultInjector.Action.PAUSE, FaultInjector.Action.KILL, FaultInjector.Action.HEAL);
+            awaitButtons(own, member, FaultInjector.Action.PAUSE, FaultInjector.Action.KILL, FaultInjector.Action.HEAL);
             assertThat(own.call("fault", Map.of("action", "KILL", "id", member)).toString())
                     .contains("node1 does not run");
         }
         try (RunningConsole own = new RunningConsole(folder, "console --read-only --node 1 --dir " + local)) {
             own.site();
             assertThat(own.update().buttons()).isEmpty();
+        }
+    }
+
+    private static void awaitButtons(RunningConsole running, String id, FaultInjector.Action... expected) {
+        await().atMost(RunningConsole.TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(running.update().buttons().get(id).offered()).containsExactly(expected));
+    }
+
+    @Test
+    void faults_onceThereAreUsers_needTheRoleRoot_alsoDuringAnOutage(@TempDir Path local) throws IOException {
+        try (EmbeddedCluster one = EmbeddedCluster.start(1)) {
+            new LocalClusterFile("token", List.of(URI.create(one.endpoint(0)).getPort())).write(local);
+            for (String line : List.of("user add root:top", "user add ann:low", "auth enable")) {
+                assertThat(RunningConsole.kv(folder, line + " --command-timeout 30s --endpoints " + one.endpoint(0))
+                                .exitCode())
+                        .isZero();
+            }
+            try (RunningConsole ann = new RunningConsole(folder, "console --user ann:low --dir " + local);
+                    RunningConsole root = new RunningConsole(folder, "console --user root:top --dir " + local)) {
+                String member = ann.site().members().get(0).id();
+                root.site();
+                Map<String, String> kill = Map.of("action", "KILL", "id", member);
+
+                awaitButtons(ann, member);
+                awaitButtons(
+                        root, member, FaultInjector.Action.PAUSE, FaultInjector.Action.KILL, FaultInjector.Action.HEAL);
+                assertThat(ann.call("fault", kill).toString()).contains("faults need the role root");
+
+                one.kill(0);
+                assertThat(ann.call("fault", Map.of("action", "HEAL", "id", member))
+                                .toString())
+                        .contains("faults need the role root");
+                assertThat(root.call("fault", kill).toString()).contains("node1 does not run");
+            }
         }
     }
 
