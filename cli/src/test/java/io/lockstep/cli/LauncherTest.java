@@ -96,6 +96,29 @@ final class LauncherTest {
     }
 
     @Test
+    void commandsThatHoldAllKeys_leaveNoCrashReportThatOthersCanRead() throws Exception {
+        write(home.resolve("runtime/bin/java"), "#!/bin/sh\numask\n");
+        String script =
+                "umask 022; for line in snapshot recover archive console 'undo --archive=a' lock; do \"$1\" $line; done";
+
+        assertThat(run(Path.of("/bin/sh"), Map.of(), "-c", script, "sh", home + "/bin/kv"))
+                .containsExactly("0026", "0026", "0026", "0026", "0026", "0022");
+    }
+
+    @Test
+    void node_inTheImage_listensOnAllAddressesUnlessItIsStartedAsEtcd() throws Exception {
+        write(home.resolve("runtime/bin/java"), "#!/bin/sh\necho \"${ETCD_LISTEN_CLIENT_URLS-unset}\"\n");
+        write(home.resolve("bin/etcd"), Files.readString(LAUNCHER.resolveSibling("etcd")));
+        Map<String, String> image = Map.of("KV_IMAGE_DATA_DIR", "/data");
+
+        assertThat(run(image, "node")).containsExactly("http://0.0.0.0:2379");
+        assertThat(run(home.resolve("bin/etcd"), image)).containsExactly("unset");
+        assertThat(run(Map.of(), "node")).containsExactly("unset");
+        assertThat(run(Map.of("KV_IMAGE_DATA_DIR", "/data", "ETCD_LISTEN_CLIENT_URLS", "given"), "node"))
+                .containsExactly("given");
+    }
+
+    @Test
     void node_withoutOptions_hasThoseOfItsFile() throws Exception {
         assertThat(run(Map.of(), "node", "--name", "my node"))
                 .containsExactly(
