@@ -55,3 +55,13 @@ Those up to 0.7.0 did not set maxUnavailable, which exists where the feature Max
 {{- end }}
 {{- $size }}
 {{- end }}
+
+{{- /*
+Not empty if the release admits clients from everywhere only because it always has. The charts up to 0.8.0 did, and an upgrade must
+not cut off the clients of such a release.
+*/}}
+{{- define "lockstep.staysOpen" }}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- $limited := dig "metadata" "annotations" "limits-clients" "" $set }}
+{{- if and $set (not $limited) (not (kindIs "slice" .Values.clientNamespaces)) }}true{{ end }}
+{{- end }}

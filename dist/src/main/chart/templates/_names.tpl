@@ -7,3 +7,11 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- define "lockstep.domain" -}}
 {{ .Release.Name }}-peers.{{ .Release.Namespace }}.svc
 {{- end }}
+
+{{- /* The namespaces from which clients are admitted, separated by blanks. Empty if everybody is admitted. */}}
+{{- define "lockstep.clientNamespaces" }}
+{{- $listed := .Values.clientNamespaces | default list }}
+{{- if not (or (has "*" $listed) (include "lockstep.staysOpen" .)) }}
+{{- prepend $listed .Release.Namespace | uniq | join " " }}
+{{- end }}
+{{- end }}

@@ -20,7 +20,12 @@ kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "lockstep.labels" . | nindent 4 }}
-  annotations: {founders: "{{ $founders }}", sets-max-unavailable: "true"}
+  annotations:
+    founders: "{{ $founders }}"
+    sets-max-unavailable: "true"
+    {{- if not (include "lockstep.staysOpen" .) }}
+    limits-clients: "true"
+    {{- end }}
 spec:
   serviceName: {{ $name }}-peers
   replicas: {{ .Values.replicas }}

@@ -1,4 +1,5 @@
 # Whoever reaches the peer port without TLS may read and change everything. Network plugins that know policies keep all but members away.
+# Until it has users, the same is true of the client port, so that admits only some namespaces.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -10,6 +11,12 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - ports: [{port: client}]
+      {{- with include "lockstep.clientNamespaces" . }}
+      from:
+        - namespaceSelector:
+            matchExpressions:
+              - {key: kubernetes.io/metadata.name, operator: In, values: {{ splitList " " . | toJson }}}
+      {{- end }}
     - ports: [{port: peer}]
       from:
         - podSelector:
