@@ -17,10 +17,10 @@ final class PasswordDetector {
         for (int at = 0; at < words.size(); at++) {
             String word = words.get(at);
             String before = at == 0 ? "" : words.get(at - 1);
-            boolean caller = word.startsWith("--user=") || before.equals("--user");
+            boolean caller = word.matches("(?s)--(other-)?user=.*") || before.matches("--(other-)?user");
             boolean added = words.contains("user") && words.contains("add") && !word.startsWith("-");
             boolean password = word.contains("password") && word.startsWith("-") && !word.equals("--no-password");
-            if (password || ((caller || added) && word.contains(":"))) {
+            if (password || word.startsWith("--auth-jwt-token") || ((caller || added) && word.contains(":"))) {
                 return true;
             }
         }
