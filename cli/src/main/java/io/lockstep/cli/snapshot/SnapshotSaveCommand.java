@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
             "  kv snapshot save before.db --archive s3://backups/prod --at 14:05",
             "  kv snapshot save etcd.db --format etcd",
             "  kv snapshot status backup.db -w table",
-            "  kv snapshot save - | ssh elsewhere 'cat > backup.db'"
+            "  kv snapshot save - | ssh elsewhere 'umask 077; cat > backup.db'"
         })
 final class SnapshotSaveCommand extends ClientCommand {
     private static final Pattern WITHOUT_MAJORITY = Pattern.compile("no leader|timed out|(?i:deadline)");

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  * Windows. There, a file has the permissions of its folder.
  */
 public final class PosixFiles {
+    private static final int SET_GROUP = 02000;
+
     private PosixFiles() {}
 
     public static boolean isSupportedAt(Path path) {
@@ -53,7 +55,7 @@ public final class PosixFiles {
 
     /**
      * Creates a folder, and the missing ones above it, with no access for other users. The group of the folder above
-     * keeps its access, as far as the umask allows.
+     * keeps its access, as far as the umask allows, if that folder is shared with its group on purpose.
      */
     public static void createRestrictedDirectories(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
@@ -77,8 +79,14 @@ public final class PosixFiles {
         return parent;
     }
 
+    /** A plain mkdir gives mode 755, which treats the group like everybody else, and so shares nothing with it. */
+    private static boolean isSharedWithGroup(Path folder) throws IOException {
+        int mode = mode(folder);
+        return (mode & SET_GROUP) != 0 || ((mode >> 3) & ~mode & 07) != 0;
+    }
+
     private static String ofParentGroup(Path path) throws IOException {
-        return isSupportedAt(path)
+        return isSharedWithGroup(parentOf(path))
                 ? PosixFilePermissions.toString(Files.getPosixFilePermissions(parentOf(path)))
                         .substring(3, 6)
                 : "---";

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class FolderStoreTest {
     private static final String CHAIN = "20270101T000000.000Z-1-00000001";
@@ -21,16 +21,16 @@ final class FolderStoreTest {
     Path root;
 
     @ParameterizedTest
-    @ValueSource(ints = {0700, 0705, 0755, 02770, 0777})
-    void put_inAnExistingFolder_givesAccessOnlyToItsGroup(int mode) throws IOException {
+    @CsvSource({"0700, 0700", "0705, 0700", "0755, 0700", "0777, 0700", "0750, 0750", "02770, 0770", "02777, 0770"})
+    void put_inAnExistingFolder_givesAccessOnlyToAGroupThatItIsSharedWith(int mode, int allowed) throws IOException {
         int byUmask = PosixFiles.mode(Files.createDirectory(root.resolve("probe")));
         Files.setAttribute(root, "unix:mode", mode);
 
         new FolderStore(root, true).put(NAME, new byte[1]);
 
         assertThat(PosixFiles.mode(root)).isEqualTo(mode);
-        assertThat(PosixFiles.mode(root.resolve(CHAIN)) & 0777).isEqualTo(mode & byUmask & 0770);
-        assertThat(PosixFiles.mode(root.resolve(NAME))).isEqualTo(mode & byUmask & 0660);
+        assertThat(PosixFiles.mode(root.resolve(CHAIN)) & 0777).isEqualTo(allowed & byUmask);
+        assertThat(PosixFiles.mode(root.resolve(NAME))).isEqualTo(allowed & byUmask & 0660);
     }
 
     @Test
