@@ -32,10 +32,11 @@ public record Ports(
             new Ports(List.of(), List.of(), List.of(), TlsOptions.DEFAULT, new Http(List.of(), List.of(), true, false));
 
     /**
-     * The restrictions on HTTP. A list that is empty or contains "*" allows everything.
+     * The restrictions on HTTP. A list that contains "*" allows everything.
      *
-     * @param origins the origins whose web pages may read responses (CORS), such as {@code https://admin.example}
-     * @param hosts the names that the Host header of a request without TLS may have
+     * @param origins the origins whose web pages may send requests (CORS), such as {@code https://admin.example}; if
+     *     empty, no page may
+     * @param hosts the names that the Host header of a request without TLS may have; if empty, any name
      * @param gateway whether the API is also served as JSON
      * @param strictJson whether JSON responses omit Lockstep's own fields, unless the request used one of Lockstep's
      *     options

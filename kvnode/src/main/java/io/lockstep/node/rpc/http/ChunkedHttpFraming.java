@@ -45,7 +45,6 @@ final class ChunkedHttpFraming implements StreamFraming {
     @Override
     public void begin(ChannelHandlerContext ctx, HttpResponseStatus status, boolean hasLines) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
-        HttpRequestHandler.allowOrigins(head.headers());
         if (hasLines) {
             head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
             head.headers().set("grpc-metadata-content-type", "application/grpc");

@@ -1,38 +1,39 @@
 package io.lockstep.node.rpc.http;
 
-import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPromise;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponse;
 import io.netty.util.ReferenceCountUtil;
 
 /**
- * Enforces {@link HttpAccessConfig} for the requests of one connection, which arrive one at a time. Runs on its event loop.
+ * Refuses the requests that {@link HttpAccessConfig} forbids. A browser sends a simple POST or opens a WebSocket without
+ * asking the server first, so it is not enough to omit the CORS headers.
+ *
+ * <p>An origin that equals the Host header is no exception, because that is what a page sends after DNS rebinding.
+ *
+ * <p>The requests of a connection arrive one at a time, on its event loop.
  */
-final class CorsAndHostFilter extends ChannelDuplexHandler {
+final class CorsAndHostFilter extends ChannelInboundHandlerAdapter {
     private final HttpAccessConfig access;
     private final boolean checksHosts;
+    private final CorsHeaders corsHeaders;
     private final HttpRequestHandler requestHandler;
-    private String origin = "";
     private boolean refused;
 
-    CorsAndHostFilter(HttpAccessConfig access, boolean checksHosts, HttpRequestHandler requestHandler) {
+    CorsAndHostFilter(
+            HttpAccessConfig access, boolean checksHosts, CorsHeaders corsHeaders, HttpRequestHandler requestHandler) {
         this.access = access;
         this.checksHosts = checksHosts;
+        this.corsHeaders = corsHeaders;
         this.requestHandler = requestHandler;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (message instanceof HttpRequest request && request.decoderResult().isSuccess()) {
-            origin = request.headers().get(HttpHeaderNames.ORIGIN, "");
-            if (checksHosts && !access.allowsHost(request.headers().get(HttpHeaderNames.HOST, ""))) {
-                refused = true;
-                requestHandler.refuseHost();
-            }
+            check(request.headers());
         }
         if (refused) {
             ReferenceCountUtil.release(message);
@@ -41,23 +42,15 @@ final class CorsAndHostFilter extends ChannelDuplexHandler {
         }
     }
 
-    @Override
-    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        if (message instanceof HttpResponse response && !access.allowsAllOrigins()) {
-            narrow(response.headers());
-        }
-        ctx.write(message, promise);
-    }
-
-    private void narrow(HttpHeaders headers) {
-        headers.add(HttpHeaderNames.VARY, "origin");
-        if (access.origins().contains(origin)) {
-            headers.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);
-        } else {
-            headers.remove(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN)
-                    .remove(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS)
-                    .remove(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS)
-                    .remove(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS);
+    private void check(HttpHeaders headers) {
+        String origin = headers.get(HttpHeaderNames.ORIGIN);
+        corsHeaders.setOrigin(origin);
+        if (checksHosts && !access.allowsHost(headers.get(HttpHeaderNames.HOST, ""))) {
+            refused = true;
+            requestHandler.refuseHost();
+        } else if (origin != null && !access.allowsOrigin(origin)) {
+            refused = true;
+            requestHandler.refuseOrigin(origin);
         }
     }
 }

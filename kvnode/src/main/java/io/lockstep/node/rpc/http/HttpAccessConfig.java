@@ -4,18 +4,22 @@ import java.util.List;
 
 /**
  * The settings for access over HTTP: the protection from scripts on other web sites, and the JSON gateway. A list that
- * is empty or contains "*" allows all.
+ * contains "*" allows all.
  *
- * @param origins the origins whose pages may read the answers (CORS)
- * @param hosts the host names that are accepted without TLS, as a defence against DNS rebinding
+ * @param origins the origins whose pages may send requests (CORS); if empty, no page may
+ * @param hosts the host names that are accepted without TLS, as a defence against DNS rebinding; if empty, all are
  * @param gateway whether the API is served as JSON
  * @param strictJson whether JSON answers omit the fields that Lockstep adds to etcd's messages
  */
 public record HttpAccessConfig(List<String> origins, List<String> hosts, boolean gateway, boolean strictJson) {
-    public static final HttpAccessConfig OPEN = new HttpAccessConfig(List.of(), List.of(), true, false);
+    public static final HttpAccessConfig DEFAULT = new HttpAccessConfig(List.of(), List.of(), true, false);
 
     boolean allowsAllOrigins() {
-        return origins.isEmpty() || origins.contains("*");
+        return origins.contains("*");
+    }
+
+    boolean allowsOrigin(String origin) {
+        return allowsAllOrigins() || origins.stream().anyMatch(origin::equalsIgnoreCase);
     }
 
     boolean allowsAllHosts() {

@@ -2,7 +2,6 @@ package io.lockstep.node.rpc.http;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.rpc.ConsistencyHeaders;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.LargeResponseSpooler;
 import io.lockstep.node.rpc.ResponseMemory;
@@ -14,7 +13,6 @@ import io.lockstep.node.rpc.http.page.GatewayErrors;
 import io.lockstep.node.rpc.http.page.HttpEndpoint;
 import io.lockstep.node.rpc.http.page.HttpEndpointResponse;
 import io.lockstep.node.rpc.http.page.RequestTarget;
-import io.lockstep.proto.metadata.ResponseMetadata;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -45,11 +43,6 @@ import org.slf4j.LoggerFactory;
 
 /** Answers the complete requests of one HTTP/1 connection, one at a time. Runs on the connection's event loop. */
 final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    private static final String ALLOWED_HEADERS =
-            "accept, content-type, authorization, " + String.join(", ", ConsistencyHeaders.HEADERS);
-
-    private static final String EXPOSED_HEADERS = String.join(", ", ResponseMetadata.ALL);
-
     private static final Logger LOG = LoggerFactory.getLogger(HttpRequestHandler.class);
 
     /** A request up to this size is served even when memory is short, because such requests can't add up to much. */
@@ -218,7 +211,6 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
      */
     private HttpResponse headOfPieces(HttpEndpointResponse response) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, response.status());
-        allowOrigins(head.headers());
         response.headers().forEach(head.headers()::set);
         HttpUtil.setTransferEncodingChunked(head, takesChunks);
         if (isClosing) {
@@ -231,18 +223,9 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         ByteBuf body = Unpooled.wrappedBuffer(response.body().asReadOnlyByteBuffer());
         FullHttpResponse httpResponse = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, response.status(), body);
         HttpHeaders headers = httpResponse.headers();
-        allowOrigins(headers);
         response.headers().forEach(headers::set);
         headers.set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
         return httpResponse;
-    }
-
-    /** Sets the CORS headers that every answer has, as in etcd. A web page may also use Lockstep's own headers. */
-    static void allowOrigins(HttpHeaders headers) {
-        headers.set("access-control-allow-headers", ALLOWED_HEADERS);
-        headers.set("access-control-expose-headers", EXPOSED_HEADERS);
-        headers.set("access-control-allow-methods", "POST, GET, OPTIONS, PUT, DELETE");
-        headers.set("access-control-allow-origin", "*");
     }
 
     private static HttpResponseStatus status(Throwable cause) {
@@ -283,6 +266,10 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
 
     void refuseHost() {
         refuse(HttpResponseStatus.MISDIRECTED_REQUEST, ": use a host name that is in --host-whitelist, or use TLS");
+    }
+
+    void refuseOrigin(String origin) {
+        refuse(HttpResponseStatus.FORBIDDEN, ": the origin \"" + origin + "\" is not allowed: add it to --cors");
     }
 
     void refuseUnreadable() {

@@ -97,6 +97,7 @@ public final class HttpServerHandlers implements AutoCloseable {
                 channel,
                 grpc,
                 new PlainHttp2Interceptor.Limit(http2Streams, admission),
+                access,
                 pipeline -> serve(pipeline, paths, tls, false));
     }
 
@@ -111,14 +112,17 @@ public final class HttpServerHandlers implements AutoCloseable {
         RequestDecoder requests = new RequestDecoder(limits, timeouts);
         HttpRequestHandler requestHandler =
                 new HttpRequestHandler(endpoint, timeouts, requests, answers, callLimitNanos);
+        CorsHeaders corsHeaders = new CorsHeaders(access);
+        if (!access.origins().isEmpty()) {
+            // It precedes the decoder, which writes the responses that end a connection.
+            pipeline.addLast(corsHeaders);
+        }
         pipeline.addLast(timeouts);
         pipeline.addLast(requests);
         // An address that serves only metrics and health checks skips the Host check. Probes use the pod's IP address,
         // which is not among the allowed hosts.
         boolean checksHosts = !tls && paths == ExposedHttpPaths.ALL && !access.allowsAllHosts();
-        if (checksHosts || !access.allowsAllOrigins()) {
-            pipeline.addLast(new CorsAndHostFilter(access, checksHosts, requestHandler));
-        }
+        pipeline.addLast(new CorsAndHostFilter(access, checksHosts, corsHeaders, requestHandler));
         pipeline.addLast(new HttpServerKeepAliveHandler());
         Map<String, StreamingJsonGateway<?, ?>> served =
                 paths == ExposedHttpPaths.ALL && access.gateway() && !probesOnly ? streams : Map.of();

@@ -57,18 +57,24 @@ final class PlainHttp2Interceptor extends Http2FrameListenerDecorator {
     private final Http2ConnectionHandler handler;
     private final Http2Connection.PropertyKey key;
     private final Limit limit;
+    private final HttpAccessConfig access;
     private final Consumer<ChannelPipeline> handlers;
 
     /** The streams that may still open, and where a refusal is reported. */
     record Limit(Semaphore permits, AdmissionControl admission) {}
 
     private PlainHttp2Interceptor(
-            Channel connection, Http2ConnectionHandler handler, Limit limit, Consumer<ChannelPipeline> handlers) {
+            Channel connection,
+            Http2ConnectionHandler handler,
+            Limit limit,
+            HttpAccessConfig access,
+            Consumer<ChannelPipeline> handlers) {
         super(handler.decoder().frameListener());
         this.connection = connection;
         this.handler = handler;
         this.key = handler.connection().newKey();
         this.limit = limit;
+        this.access = access;
         this.handlers = handlers;
     }
 
@@ -77,8 +83,12 @@ final class PlainHttp2Interceptor extends Http2FrameListenerDecorator {
      * @param handlers adds the handlers that answer a request to a pipeline
      */
     static void install(
-            Channel connection, Http2ConnectionHandler handler, Limit limit, Consumer<ChannelPipeline> handlers) {
-        PlainHttp2Interceptor interceptor = new PlainHttp2Interceptor(connection, handler, limit, handlers);
+            Channel connection,
+            Http2ConnectionHandler handler,
+            Limit limit,
+            HttpAccessConfig access,
+            Consumer<ChannelPipeline> handlers) {
+        PlainHttp2Interceptor interceptor = new PlainHttp2Interceptor(connection, handler, limit, access, handlers);
         handler.decoder().frameListener(interceptor);
         handler.connection().addListener(new Http2ConnectionAdapter() {
             @Override
@@ -118,12 +128,14 @@ final class PlainHttp2Interceptor extends Http2FrameListenerDecorator {
 
     /**
      * Whether the headers start a request that is not gRPC. Headers without a method or path are left for gRPC to
-     * reject.
+     * reject. A call from a forbidden origin counts as plain HTTP, so that {@link CorsAndHostFilter} refuses it.
      */
-    private static boolean isPlainHttp(Http2Headers headers) {
+    private boolean isPlainHttp(Http2Headers headers) {
         CharSequence type = headers.get(HttpHeaderNames.CONTENT_TYPE);
         boolean isGrpc = type != null && AsciiString.regionMatches(type, true, 0, GRPC, 0, GRPC.length());
-        return !isGrpc && headers.method() != null && headers.path() != null;
+        CharSequence origin = headers.get(HttpHeaderNames.ORIGIN);
+        boolean isForbidden = origin != null && !access.allowsOrigin(origin.toString());
+        return (!isGrpc || isForbidden) && headers.method() != null && headers.path() != null;
     }
 
     private void begin(ChannelHandlerContext ctx, Http2Stream stream, HttpRequest request, boolean endOfStream) {

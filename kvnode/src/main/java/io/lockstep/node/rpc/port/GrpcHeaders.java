@@ -25,11 +25,12 @@ final class GrpcHeaders {
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
     private static final AsciiString OK = AsciiString.cached("0");
 
-    /** The headers that gRPC checks or acts on. */
+    /** The headers that gRPC or the HTTP handlers check or act on. */
     private static final Set<AsciiString> CHECKED = Set.of(
             HttpHeaderNames.CONTENT_TYPE,
             HttpHeaderNames.CONNECTION,
             HttpHeaderNames.HOST,
+            HttpHeaderNames.ORIGIN,
             AsciiString.cached("grpc-encoding"));
 
     static final Http2Headers RESPONSE = response(List.of());

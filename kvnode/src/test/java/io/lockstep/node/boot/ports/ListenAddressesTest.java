@@ -223,7 +223,7 @@ class ListenAddressesTest {
                     .startsWith(OK)
                     .contains("access-control-allow-origin: https://ours.example");
             assertThat(ask(clients, "GET /version", "Host: localhost:2379", "Origin: https://other.example"))
-                    .startsWith(OK)
+                    .startsWith("HTTP/1.1 403")
                     .doesNotContain("access-control");
             assertThat(ask(clients, "POST /v3/watch", "Host: other.example")).startsWith("HTTP/1.1 421");
             assertThat(ask(socket("m"), "GET /metrics", "Host: other.example")).startsWith(OK);

@@ -42,7 +42,6 @@ class StreamsOverHttpTest {
         assertThat(answer.body())
                 .isEqualTo("{\"result\":{\"ID\":\"7\"}}\n{\"result\":{\"ID\":\"8\"}}\n{\"result\":{\"ID\":\"9\"}}\n");
         assertThat(answer.headers().firstValue("content-type")).hasValue("application/json");
-        assertThat(answer.headers().firstValue("access-control-allow-origin")).hasValue("*");
     }
 
     @Test

@@ -48,7 +48,7 @@ public final class TestPort implements AutoCloseable {
 
     public TestPort(FakeNode node, RpcLimits limits, HttpLimits httpLimits, Optional<ClientTls> tls)
             throws IOException {
-        this(node, config(limits, httpLimits, tls, HttpAccessConfig.OPEN), UnaryOperator.identity());
+        this(node, config(limits, httpLimits, tls, HttpAccessConfig.DEFAULT), UnaryOperator.identity());
     }
 
     /** With these methods in place of the node's. */
@@ -57,11 +57,15 @@ public final class TestPort implements AutoCloseable {
     }
 
     public TestPort(RpcLimits limits, HttpLimits httpLimits, RpcMethodTable table) throws IOException {
-        this(new FakeNode(), config(limits, httpLimits, Optional.empty(), HttpAccessConfig.OPEN), own -> table);
+        this(new FakeNode(), config(limits, httpLimits, Optional.empty(), HttpAccessConfig.DEFAULT), own -> table);
     }
 
     public TestPort(HttpAccessConfig access, RpcMethodTable table) throws IOException {
         this(new FakeNode(), config(LIMITS, HttpLimits.of(LIMITS), Optional.empty(), access), own -> table);
+    }
+
+    public TestPort(HttpAccessConfig access) throws IOException {
+        this(new FakeNode(), config(LIMITS, HttpLimits.of(LIMITS), Optional.empty(), access), UnaryOperator.identity());
     }
 
     TestPort(ClientPortConfig.Pings pings) throws IOException {
@@ -82,7 +86,7 @@ public final class TestPort implements AutoCloseable {
     }
 
     private static ClientPortConfig config(ClientPortConfig.Pings pings) {
-        ClientPortConfig usual = config(LIMITS, HttpLimits.of(LIMITS), Optional.empty(), HttpAccessConfig.OPEN);
+        ClientPortConfig usual = config(LIMITS, HttpLimits.of(LIMITS), Optional.empty(), HttpAccessConfig.DEFAULT);
         return new ClientPortConfig(usual.listen(), usual.tls(), LIMITS, usual.http(), usual.access(), pings);
     }
 

@@ -40,17 +40,6 @@ class HttpEndpointTest {
     }
 
     @Test
-    void preflight_allowsLockstepsOwnHeaders() throws Exception {
-        var headers = port.send("OPTIONS", "/v3/writes/add", "", "Origin", "http://shop.example")
-                .headers();
-
-        assertThat(headers.firstValue("access-control-allow-headers").orElseThrow())
-                .contains("authorization", "lockstep-request-id", "lockstep-max-staleness");
-        assertThat(headers.firstValue("access-control-expose-headers").orElseThrow())
-                .contains("lockstep-served");
-    }
-
-    @Test
     void write_thatWasCarriedOut_hasAStatusThatNobodyRepeats() {
         assertThat(Stream.of(KvError.ANSWER_LOST, KvError.ANSWER_GONE, KvError.SESSION_EXPIRED)
                         .map(error -> GatewayErrors.answer(ErrorMapping.of(error))

@@ -253,19 +253,6 @@ class UnaryJsonGatewayTest {
         assertThat(post("kv/range", body).statusCode()).isEqualTo(200);
     }
 
-    @Test
-    void otherOrigins_mayCallAsWithEtcd() throws Exception {
-        HttpResponse<String> preflight = port.send("OPTIONS", "/v3/kv/range", "");
-        assertThat(preflight.statusCode()).isEqualTo(200);
-        assertThat(preflight.body()).isEmpty();
-        assertThat(preflight.headers().firstValue("access-control-allow-origin"))
-                .contains("*");
-        HttpResponse<String> answer = post("kv/range", "{\"key\":\"YQ==\"}");
-        assertThat(answer.headers().firstValue("access-control-allow-methods"))
-                .contains("POST, GET, OPTIONS, PUT, DELETE");
-        assertThat(answer.headers().firstValue("content-type")).contains("application/json");
-    }
-
     /** In the JSON of etcd's releases and in that of Debian's builds at once. */
     private static String error(int code, String text) {
         return "{\"error\":\"" + text + "\",\"code\":" + code + ",\"message\":\"" + text + "\"}";
