@@ -11,11 +11,13 @@ import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.junit.Lockstep;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -113,6 +115,41 @@ class AuthTest {
                 cluster.recover();
                 done(auth.disable());
             }
+        }
+    }
+
+    @Test
+    void watches_missNothingWhileTheirUserMayRead_andEndWhenItIsDeleted(EmbeddedCluster cluster) throws Exception {
+        try (KvClient root = as(cluster, "root", "r");
+                KvClient ann = as(cluster, "ann", "p")) {
+            Auth auth = root.auth();
+            done(auth.userAdd("root", "r"));
+            done(auth.userGrantRole("root", "root"));
+            done(auth.userAdd("ann", "p"));
+            done(auth.userGrantRole("ann", "root"));
+            WatchCreateRequest request = WatchCreateRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("s"))
+                    .build();
+            List<BlockingQueue<String>> watches = Stream.<BlockingQueue<String>>generate(LinkedBlockingQueue::new)
+                    .limit(50)
+                    .toList();
+            watches.forEach(told -> ann.watch(request, tells(told)));
+
+            done(auth.enable());
+            root.sync().put("s", "after auth enable");
+            assertEachIsTold(watches, "after auth enable");
+            done(auth.userChangePassword("ann", "p"));
+            root.sync().put("s", "after its tokens have ended");
+            assertEachIsTold(watches, "after its tokens have ended");
+            done(auth.userDelete("ann"));
+            root.sync().put("s", "secret");
+            assertEachIsTold(watches, "authentication failed");
+        }
+    }
+
+    private static void assertEachIsTold(List<BlockingQueue<String>> watches, String next) throws Exception {
+        for (BlockingQueue<String> told : watches) {
+            assertThat(told.poll(60, TimeUnit.SECONDS)).contains(next);
         }
     }
 

@@ -89,6 +89,14 @@ public final class ErrorMapping {
                 "lockstep: too many requests wait in this client's streams: open the stream again");
     }
 
+    /**
+     * Returns the status for a watch stream whose caller is no longer known. The code makes etcd's clients log in again and
+     * resume their watches, and the text does that for the Java client.
+     */
+    public static Status logInAgain(KvError reason) {
+        return Status.UNAVAILABLE.withDescription(reason.text());
+    }
+
     public static Status unreadable(String what) {
         return Status.INVALID_ARGUMENT.withDescription(what);
     }

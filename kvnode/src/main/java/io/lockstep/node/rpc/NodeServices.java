@@ -32,6 +32,7 @@ public record NodeServices(
         SharedPrefixWaiters shareWaiters,
         ShareLinkReporter shareLinks,
         AuthenticationMethods authentication,
+        PermissionMonitor permissionMonitor,
         SecurityLog securityLog,
         LargeResponseSpooler spooler,
         AdmissionControl admission,

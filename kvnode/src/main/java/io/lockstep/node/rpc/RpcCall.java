@@ -6,6 +6,7 @@ import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.auth.Credentials;
+import io.lockstep.node.rpc.auth.Login;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.lockstep.proto.metadata.ResponseMetadata;
@@ -18,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -76,8 +78,8 @@ public final class RpcCall {
     /** Null until the user is known. Threads may race for it, because it is immutable and can be looked up again. */
     private @Nullable ClientId clientId;
 
-    /** Set before the call is passed to its service. */
-    private String onBehalfOf = "";
+    /** Null unless the call keeps its log-in. Shared with the sub-calls, which any thread may check. */
+    private @Nullable AtomicReference<@Nullable Login> keptLogin;
 
     private boolean cancelled;
     private @Nullable CompletableFuture<?> pending;
@@ -151,14 +153,19 @@ public final class RpcCall {
         userLookup = lookup;
     }
 
-    /** Makes this the node's own work for a user whom it verified earlier. It needs that user's permissions, but no token. */
-    public void setOnBehalfOf(String user) {
-        onBehalfOf = user;
+    /**
+     * Makes this call and its later sub-calls verify the token only once, so that a long call outlasts its token. Must be
+     * called before another thread sees the call.
+     */
+    public void keepLogin() {
+        if (keptLogin == null) {
+            keptLogin = new AtomicReference<>();
+        }
     }
 
-    /** Returns "" if the credentials must identify the user. */
-    public String onBehalfOf() {
-        return onBehalfOf;
+    /** Returns where the verified log-in is kept, or null if each check must verify the token. */
+    public @Nullable AtomicReference<@Nullable Login> keptLogin() {
+        return keptLogin;
     }
 
     public void setVerifiedUser(String user) {
@@ -246,7 +253,7 @@ public final class RpcCall {
         work.consistency = consistency;
         work.requestId = requestId;
         work.credentials = credentials;
-        work.onBehalfOf = onBehalfOf;
+        work.keptLogin = keptLogin;
         work.client = client;
         work.clientId = clientId;
         work.userLookup = userLookup;

@@ -8,6 +8,7 @@ import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.watch.EncodedEvents;
 import io.lockstep.node.serve.watch.ResponseBacklog;
 import java.util.List;
@@ -67,6 +68,9 @@ public final class StreamCall<R extends Message> {
 
     /** Set by the event loop before the service sees the stream, read by any thread that reports an error. */
     private volatile Consumer<Status> errorObserver = status -> {};
+
+    /** Set by the thread that admits the request, read by the threads that send and by the ticking thread. */
+    private volatile Runnable permissionCheck = () -> {};
 
     private @Nullable Runnable whenOver;
     private boolean over;
@@ -142,10 +146,33 @@ public final class StreamCall<R extends Message> {
         return REPORT_KEYS.contains(method);
     }
 
-    public synchronized void send(R answer) {
-        if (!over) {
-            metrics.sent(answer.getSerializedSize());
-            outlet.send(answer);
+    /**
+     * Sets the check that the caller must pass from now on. It runs before each response, and so after the response was
+     * read. The caller therefore gets nothing that was written after it lost its permission.
+     *
+     * @param check throws {@link KvException.Rejected} to end the stream
+     */
+    public void setPermissionCheck(Runnable check) {
+        permissionCheck = check;
+        checkPermission();
+    }
+
+    /** Ends the stream if its caller fails the check. */
+    public void checkPermission() {
+        try {
+            permissionCheck.run();
+        } catch (KvException.Rejected denied) {
+            fail(denied);
+        }
+    }
+
+    public void send(R answer) {
+        checkPermission();
+        synchronized (this) {
+            if (!over) {
+                metrics.sent(answer.getSerializedSize());
+                outlet.send(answer);
+            }
         }
     }
 

@@ -196,6 +196,7 @@ public final class FakeNode
                 shareWaiters,
                 prefix -> CompletableFuture.completedFuture(List.of()),
                 authentication,
+                new PermissionMonitor(views),
                 new SecurityLog(),
                 spooler,
                 admission,

@@ -12,6 +12,7 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.LargeResponseSpooler;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.PermissionMonitor;
 import io.lockstep.node.rpc.ReadViewProvider;
 import io.lockstep.node.rpc.SecurityLog;
 import io.lockstep.node.rpc.port.ClientPort;
@@ -93,6 +94,7 @@ final class ClientPortStage {
                 replication.shareWaiters,
                 background.shares,
                 storage.authentication,
+                new PermissionMonitor(views),
                 new SecurityLog(),
                 spooler,
                 context.admission(),

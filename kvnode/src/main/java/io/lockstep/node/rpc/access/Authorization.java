@@ -7,6 +7,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.PermissionMonitor;
 import io.lockstep.node.rpc.ReadViewProvider;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
@@ -36,6 +37,9 @@ import java.util.function.Supplier;
  *       final decision, by the same rules ({@link CommandAuthorizer}).
  * </ul>
  *
+ * <p>A long call is checked again before each response, and whenever users or roles change ({@link PermissionMonitor}).
+ * These checks use the log-in that the call has kept, so it does not matter whether its token has expired meanwhile.
+ *
  * <p>This member may lag behind: the user, the token or the permission may be newer than its state. So it rejects a
  * call only after it has caught up with everything that the cluster had acknowledged when the call came.
  */
@@ -46,12 +50,14 @@ public final class Authorization {
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
     private final ReadViewProvider views;
+    private final PermissionMonitor monitor;
     private final PermissionRecheckGate gate;
     private final CallerPermissionCheck permissionCheck;
     private final Function<RpcCall, Optional<String>> userLookup = this::user;
 
     public Authorization(NodeServices services) {
         this.views = services.views();
+        this.monitor = services.permissionMonitor();
         this.gate = new PermissionRecheckGate(services.readGate(), services.admission());
         this.permissionCheck = new CallerPermissionCheck(services.authentication());
     }
@@ -74,7 +80,13 @@ public final class Authorization {
         return new StreamRpc<>(rpc.method(), rpc.access(), rpc.json(), rpc.maxOpenRequests(), call -> {
             call.opened().setRequest(rpc.access(), null);
             call.opened().setUserLookup(userLookup);
-            return new AuthorizedListener<>(rpc, rpc.handler().open(call), call, this);
+            if (!rpc.takesOneRequest() || rpc.access() == AccessRule.OPEN) {
+                return new AuthorizedListener<>(rpc, rpc.handler().open(call), call, this);
+            }
+            call.opened().keepLogin();
+            var listener = new AuthorizedListener<>(rpc, rpc.handler().open(call), call, this);
+            listener.whenEnded(monitor.add(call::checkPermission));
+            return listener;
         });
     }
 
@@ -116,9 +128,26 @@ public final class Authorization {
         permissionCheck.check(call, view);
     }
 
+    /** Like {@link #checkRead}, with this member's newest permissions. */
+    public void checkNow(RpcCall call) {
+        inView(view -> permissionCheck.check(call, view));
+    }
+
+    /** Fails the work of an admitted call as soon as that call no longer passes {@link #checkNow}. */
+    public void failWhenDenied(RpcCall call, CompletableFuture<?> work) {
+        Runnable removeCheck = monitor.add(() -> {
+            try {
+                checkNow(call);
+            } catch (KvException.Rejected denied) {
+                work.completeExceptionally(denied);
+            }
+        });
+        work.whenComplete((done, failure) -> removeCheck.run());
+    }
+
     /**
-     * Checks that the caller may watch these keys. Revoking the permission later does not end the watch. An empty key
-     * stands for the lowest key. Fails with the same errors as {@link #checkRead}.
+     * Checks that the caller may watch these keys. An empty key stands for the lowest key. Fails with the same errors as
+     * {@link #checkRead}.
      */
     public CompletableFuture<Void> watch(RpcCall call, WatchCreateRequest create) {
         ByteString key = create.getKey().isEmpty() ? FIRST_KEY : create.getKey();
@@ -131,7 +160,14 @@ public final class Authorization {
      * @throws KvException.Rejected the same errors as {@link #checkRead}
      */
     public void read(RpcCall call, ByteString key, ByteString rangeEnd) {
-        inView(view -> permissionCheck.keys(call, view).requireRead(key, rangeEnd));
+        inView(view -> read(call, view, key, rangeEnd));
+    }
+
+    /** Like {@link #read(RpcCall, ByteString, ByteString)}, with the permissions of this view. */
+    public void read(RpcCall call, ReadView view, ByteString key, ByteString rangeEnd) {
+        if (view.permissions().enabled()) {
+            permissionCheck.keys(call, view).requireRead(key, rangeEnd);
+        }
     }
 
     /** Whether a caller that has passed {@link #checkRead} with this view may read all keys with the prefix. */

@@ -18,6 +18,7 @@ final class AuthorizedListener<Q extends Message> implements StreamListener<Q> {
     private final StreamListener<Q> service;
     private final StreamCall<?> call;
     private final Authorization authorization;
+    private Runnable whenEnded = () -> {};
 
     AuthorizedListener(
             StreamRpc<Q, ?> rpc, StreamListener<Q> service, StreamCall<?> call, Authorization authorization) {
@@ -26,6 +27,10 @@ final class AuthorizedListener<Q extends Message> implements StreamListener<Q> {
         this.service = service;
         this.call = call;
         this.authorization = authorization;
+    }
+
+    void whenEnded(Runnable action) {
+        whenEnded = action;
     }
 
     @Override
@@ -45,7 +50,10 @@ final class AuthorizedListener<Q extends Message> implements StreamListener<Q> {
             return service.onRequest(request);
         }
         return authorization
-                .admitCaller(call.beginRequest(), () -> service.onRequest(request))
+                .admitCaller(call.beginRequest(), () -> {
+                    call.setPermissionCheck(() -> authorization.checkNow(call.opened()));
+                    return service.onRequest(request);
+                })
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         call.fail(failure);
@@ -65,6 +73,7 @@ final class AuthorizedListener<Q extends Message> implements StreamListener<Q> {
 
     @Override
     public void onEnd() {
+        whenEnded.run();
         service.onEnd();
     }
 }

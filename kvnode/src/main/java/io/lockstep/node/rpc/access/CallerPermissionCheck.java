@@ -13,6 +13,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.rpc.auth.Credentials;
+import io.lockstep.node.rpc.auth.Login;
 import io.lockstep.node.state.auth.LeaseKeyLookup;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.auth.Principal;
@@ -24,6 +25,7 @@ import io.lockstep.proto.share.NextConflictsRequest;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.ResolveRequest;
 import io.lockstep.proto.site.SharedRowsRequest;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,14 +113,31 @@ final class CallerPermissionCheck {
 
     /** Identifies the caller by its token or, without a token, by its certificate. */
     Principal principal(RpcCall call, Permissions permissions) {
-        if (!call.onBehalfOf().isEmpty()) {
-            return new Principal(call.onBehalfOf(), permissions.revision());
-        }
         String token = call.credentials().token();
         if (token == null) {
             String name = certificateName(call.credentials());
             return name == null ? Principal.ANONYMOUS : new Principal(name, permissions.revision());
         }
+        AtomicReference<@Nullable Login> kept = call.keptLogin();
+        Principal principal = kept == null ? verify(token, permissions) : verifyOnce(token, kept, permissions);
+        call.setVerifiedUser(principal.user());
+        return principal;
+    }
+
+    private Principal verifyOnce(String token, AtomicReference<@Nullable Login> kept, Permissions permissions) {
+        Login login = kept.get();
+        if (login == null) {
+            Principal principal = verify(token, permissions);
+            kept.set(new Login(principal.user(), permissions));
+            return principal;
+        }
+        if (!login.isValid(permissions)) {
+            throw new KvException.Rejected(KvError.INVALID_AUTH_TOKEN);
+        }
+        return new Principal(login.user(), permissions.revision());
+    }
+
+    private Principal verify(String token, Permissions permissions) {
         Principal principal = authentication.tokens().principal(token, permissions);
         if (principal == null) {
             throw new KvException.Rejected(KvError.INVALID_AUTH_TOKEN);
@@ -126,7 +145,6 @@ final class CallerPermissionCheck {
         if (Long.compareUnsigned(principal.authRevision(), permissions.revision()) < 0) {
             throw new KvException.Rejected(KvError.AUTH_OLD_REVISION);
         }
-        call.setVerifiedUser(principal.user());
         return principal;
     }
 

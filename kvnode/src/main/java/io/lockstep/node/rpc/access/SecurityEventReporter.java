@@ -85,7 +85,8 @@ public final class SecurityEventReporter {
         if (text == null || !DENIALS.contains(text)) {
             return;
         }
-        String user = authorization.user(call).orElse("");
+        // A stream may have outlasted its token or its user.
+        String user = authorization.user(call).orElseGet(() -> call.clientId().user());
         // Adding a user without a name fails with the same error as calling without a token.
         boolean isAnonymous = user.isEmpty() && permissions().enabled();
         if (isAnonymous || !text.equals(KvError.USER_EMPTY.text())) {

@@ -12,6 +12,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.NodeStatus;
+import io.lockstep.node.rpc.PermissionMonitor;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.StreamBuffers;
@@ -31,6 +32,7 @@ import java.util.function.Function;
  *   <li>all streams, when the node closes;
  *   <li>streams that require a leader ({@code hasleader}), when this node has had none for a while;
  *   <li>streams whose client has stopped reading;
+ *   <li>streams and waiting calls whose caller has lost its permission ({@link PermissionMonitor});
  *   <li>streams that report keys, when this member's state is corrupt or another site has taken over.
  * </ul>
  *
@@ -52,6 +54,7 @@ public final class OpenStreamTracker {
     private static final int CHECKS_PER_TIMEOUT = 20;
 
     private final NodeStatus status;
+    private final PermissionMonitor permissionMonitor;
     private final long memberId;
     private final int maxStreams;
     private final long leaderlessNanos;
@@ -84,6 +87,7 @@ public final class OpenStreamTracker {
     /** @param userLookup finds the user whose share a stream takes */
     public OpenStreamTracker(NodeServices node, RpcLimits limits, Function<RpcCall, Optional<String>> userLookup) {
         this.status = node.status();
+        this.permissionMonitor = node.permissionMonitor();
         this.admission = node.admission();
         this.memberId = node.memberId();
         this.userLookup = userLookup;
@@ -170,6 +174,7 @@ public final class OpenStreamTracker {
             endKeyStreams(new KvException.Failed(KvError.CORRUPT));
         }
         onSite(status.site());
+        permissionMonitor.onTick();
     }
 
     private void endAbandoned(long nowNanos) {

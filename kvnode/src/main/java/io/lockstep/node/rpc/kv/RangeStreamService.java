@@ -18,7 +18,6 @@ import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.intake.CallAdmissionChecks;
 import io.lockstep.node.serve.read.StalenessProvider;
-import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.util.List;
 import java.util.Objects;
@@ -118,7 +117,8 @@ public final class RangeStreamService {
                     .served(
                             header.getServed(),
                             header.hasStalenessMillis() ? header.getStalenessMillis() : StalenessProvider.UNPROVEN);
-            return new Chunks(new RangeChunkReader(request, view, header), view.permissions());
+            call.setPermissionCheck(() -> authorization.checkNow(call.opened()));
+            return new Chunks(new RangeChunkReader(request, view, header));
         }
 
         @Override
@@ -139,11 +139,9 @@ public final class RangeStreamService {
 
         private final class Chunks implements BackpressuredStreamSender.Source<RangeStreamResponse> {
             private final RangeChunkReader chunks;
-            private Permissions judged;
 
-            Chunks(RangeChunkReader chunks, Permissions judged) {
+            Chunks(RangeChunkReader chunks) {
                 this.chunks = chunks;
-                this.judged = judged;
             }
 
             @Override
@@ -152,21 +150,11 @@ public final class RangeStreamService {
                     return null;
                 }
                 try (ReadView newest = services.views().acquire()) {
-                    judgeAgain(newest);
                     RangeStreamResponse chunk = RangeStreamResponse.newBuilder()
                             .setRangeResponse(chunks.next(newest))
                             .build();
                     memory.sendingChunk(call.opened(), chunk.getSerializedSize());
                     return chunk;
-                }
-            }
-
-            /** Checks the permissions again if they have changed, so that revoking one ends the stream. */
-            private void judgeAgain(ReadView newest) {
-                Permissions now = newest.permissions();
-                if (now.revision() != judged.revision() || now.enabled() != judged.enabled()) {
-                    authorization.checkRead(call.opened(), newest);
-                    judged = now;
                 }
             }
 

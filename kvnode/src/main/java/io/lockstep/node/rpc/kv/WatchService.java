@@ -3,6 +3,7 @@ package io.lockstep.node.rpc.kv;
 import static io.lockstep.node.rpc.AccessRule.KEYS;
 import static io.lockstep.node.rpc.JsonPaths.json;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchGrpc;
@@ -13,8 +14,11 @@ import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.admission.DropReason;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.RpcMetrics;
@@ -27,7 +31,9 @@ import io.lockstep.node.serve.watch.SharedEvents;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.node.serve.watch.WatchResponseSink;
 import io.lockstep.node.serve.watch.WatchStream;
+import io.lockstep.node.state.mvcc.ReadView;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +71,9 @@ public final class WatchService {
         private final WatchStream stream;
         private final Object connection;
 
+        /** The caller of the running watches, which outlast its token. Each new watch needs a valid token. */
+        private final RpcCall caller;
+
         /** Set by the thread that creates a watch, read by the watch thread. */
         private volatile boolean withTimeline;
 
@@ -74,6 +83,8 @@ public final class WatchService {
         Session(StreamCall<WatchResponse> call) {
             this.call = call;
             this.connection = call.opened().clientId().connection();
+            this.caller = call.beginRequest();
+            caller.keepLogin();
             this.stream = hub.open(this);
             call.whenOver(stream::close);
         }
@@ -114,13 +125,31 @@ public final class WatchService {
             return stream.create(request, memory::release);
         }
 
-        /** The reason has the form in which etcd's clients print a gRPC error, including its code. */
         private CompletableFuture<?> refuse(Throwable reason) {
+            return stream.refuse(report(reason));
+        }
+
+        /** Returns the reason in the form in which etcd's clients print a gRPC error, including its code. */
+        private String report(Throwable reason) {
             Status status =
                     ErrorMapping.toStatus(reason, WatchGrpc.getWatchMethod().getFullMethodName());
             call.reportError(status);
-            return stream.refuse("rpc error: code = " + RpcMetrics.codeName(status.getCode()) + " desc = "
-                    + status.getDescription());
+            return "rpc error: code = " + RpcMetrics.codeName(status.getCode()) + " desc = " + status.getDescription();
+        }
+
+        /** A lost permission ends only this watch. If the caller itself is no longer known, the whole stream ends. */
+        @Override
+        public Optional<String> denial(ByteString key, ByteString rangeEnd, ReadView view) {
+            try {
+                authorization.read(caller, view, key, rangeEnd);
+                return Optional.empty();
+            } catch (KvException.Rejected denied) {
+                if (denied.error() == KvError.PERMISSION_DENIED) {
+                    return Optional.of(report(denied));
+                }
+                call.close(ErrorMapping.logInAgain(denied.error()));
+                return Optional.of(denied.error().text());
+            }
         }
 
         @Override

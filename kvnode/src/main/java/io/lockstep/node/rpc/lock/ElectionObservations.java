@@ -6,6 +6,7 @@ import io.lockstep.api.mvcc.Event;
 import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
+import io.lockstep.node.rpc.lock.LockWaitQueue.KeyLookup;
 import io.lockstep.node.serve.watch.WatchHub;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -32,13 +33,6 @@ final class ElectionObservations {
      */
     record Known(ByteString prefix, ByteString leaderKey, long modRevision) {}
 
-    /**
-     * The next states of an election, in order. An observer skips those that are not newer than its own.
-     *
-     * @param wasRead whether they come from a new read of the election, and not from the watch
-     */
-    record Change(List<LockWaitQueue.KeyLookup> states, boolean wasRead) {}
-
     private final LockWaitQueue queues;
     private final WatchHub watches;
     private final ResponseHeaderFactory headers;
@@ -52,9 +46,12 @@ final class ElectionObservations {
         this.headers = headers;
     }
 
-    /** Waits for the change that follows a state which held at the revision. Cancelling the future ends the wait. */
-    CompletableFuture<Change> next(Known known, long revision) {
-        CompletableFuture<Change> observer = new CompletableFuture<>();
+    /**
+     * Waits for the states that follow a state which held at the revision, and returns them in order. An observer skips
+     * those that are not newer than its own. Cancelling the future ends the wait.
+     */
+    CompletableFuture<List<KeyLookup>> next(Known known, long revision) {
+        CompletableFuture<List<KeyLookup>> observer = new CompletableFuture<>();
         Observation observation;
         boolean first;
         synchronized (this) {
@@ -71,7 +68,7 @@ final class ElectionObservations {
 
     private final class Observation {
         private final Known known;
-        private final Set<CompletableFuture<Change>> observers = new LinkedHashSet<>();
+        private final Set<CompletableFuture<List<KeyLookup>>> observers = new LinkedHashSet<>();
         private final RpcCall call = RpcCall.beginStream();
 
         Observation(Known known) {
@@ -91,27 +88,25 @@ final class ElectionObservations {
         }
 
         /** The first event is about the leader. Its values count until it is deleted, which the next observation finds. */
-        private CompletableFuture<Change> changeBy(List<Event> events) {
-            List<LockWaitQueue.KeyLookup> values = events.stream()
+        private CompletableFuture<List<KeyLookup>> changeBy(List<Event> events) {
+            List<KeyLookup> values = events.stream()
                     .filter(event ->
                             event.getKv().getKey().equals(events.get(0).getKv().getKey()))
                     .takeWhile(event -> event.getType() == Event.EventType.PUT)
-                    .map(put -> new LockWaitQueue.KeyLookup(
-                            headers.at(put.getKv().getModRevision()), Optional.of(put.getKv())))
+                    .map(put -> new KeyLookup(headers.at(put.getKv().getModRevision()), Optional.of(put.getKv())))
                     .toList();
             return values.isEmpty()
-                    ? queues.readKey(LockWaitQueue.oldest(known.prefix()), call)
-                            .thenApply(next -> new Change(List.of(next), true))
-                    : CompletableFuture.completedFuture(new Change(values, false));
+                    ? queues.readKey(LockWaitQueue.oldest(known.prefix()), call).thenApply(List::of)
+                    : CompletableFuture.completedFuture(values);
         }
 
-        private void finish(@Nullable Change change, @Nullable Throwable failure) {
-            List<CompletableFuture<Change>> all;
+        private void finish(@Nullable List<KeyLookup> change, @Nullable Throwable failure) {
+            List<CompletableFuture<List<KeyLookup>>> all;
             synchronized (ElectionObservations.this) {
                 running.remove(known, this);
                 all = List.copyOf(observers);
             }
-            for (CompletableFuture<Change> observer : all) {
+            for (CompletableFuture<List<KeyLookup>> observer : all) {
                 if (failure == null) {
                     observer.complete(change);
                 } else {
@@ -121,7 +116,7 @@ final class ElectionObservations {
         }
 
         @SuppressWarnings("CollectionUndefinedEquality") // Observers are compared by identity.
-        void remove(CompletableFuture<Change> observer) {
+        void remove(CompletableFuture<List<KeyLookup>> observer) {
             synchronized (ElectionObservations.this) {
                 observers.remove(observer);
                 if (!observers.isEmpty()) {

@@ -82,11 +82,10 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
         }
         CompletableFuture<List<LockWaitQueue.KeyLookup>> states;
         if (known == null) {
-            states = queues.readKey(LockWaitQueue.oldest(prefix), work).thenApply(List::of);
+            states = queues.readKey(LockWaitQueue.oldest(prefix), work).thenApply(this::admitted);
         } else {
-            CompletableFuture<ElectionObservations.Change> next = observations.next(known, revision);
-            work.propagateCancellationTo(next);
-            states = next.thenApply(this::permitted);
+            states = observations.next(known, revision);
+            work.propagateCancellationTo(states);
         }
         endIfFails(states.thenAccept(this::send));
     }
@@ -99,11 +98,11 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
         });
     }
 
-    private List<LockWaitQueue.KeyLookup> permitted(ElectionObservations.Change change) {
-        if (change.wasRead()) {
-            authorization.read(work, prefix, LockWaitQueue.endOf(prefix));
-        }
-        return change.states();
+    /** The first read has admitted the caller, which needs the permission for that read as long as it observes. */
+    private List<LockWaitQueue.KeyLookup> admitted(LockWaitQueue.KeyLookup first) {
+        work.setRequest(work.rule(), LockWaitQueue.oldest(prefix).build());
+        call.setPermissionCheck(() -> authorization.checkNow(work));
+        return List.of(first);
     }
 
     private void send(List<LockWaitQueue.KeyLookup> states) {

@@ -19,6 +19,7 @@ import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.SizedResponse;
+import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.LeaseService;
 import io.lockstep.node.rpc.kv.ReadExecutor;
@@ -56,6 +57,7 @@ public final class LockWaitQueue {
     private final ReadExecutor reads;
     private final LeaseService leases;
     private final WatchHub watches;
+    private final Authorization authorization;
     private final LargeRequestLimiter requests;
     private final long limitNanos;
     private final LockCleanupRetrier cleanups = new LockCleanupRetrier(
@@ -71,19 +73,23 @@ public final class LockWaitQueue {
         this.reads = reads;
         this.leases = leases;
         this.watches = bounds.watches();
+        this.authorization = bounds.authorization();
         this.requests = bounds.requests();
         this.limitNanos = bounds.stepTimeout().toNanos();
     }
 
     /**
      * @param watches reports deleted keys
+     * @param authorization ends a wait whose caller has lost its permission
      * @param stepTimeout the time limit of each single read and write. Only the client's deadline limits the wait for a
      *     turn
      */
-    public record Bounds(WatchHub watches, Duration stepTimeout, LargeRequestLimiter requests) {}
+    public record Bounds(
+            WatchHub watches, Authorization authorization, Duration stepTimeout, LargeRequestLimiter requests) {}
 
-    /** Runs a call that has no time limit, if there is memory for its request. */
+    /** Runs a call that has no time limit, and so may outlast its token, if there is memory for its request. */
     <R> CompletableFuture<R> admit(RpcCall call, Supplier<CompletableFuture<R>> work) {
+        call.keepLogin();
         return requests.during(call, work);
     }
 
@@ -142,10 +148,14 @@ public final class LockWaitQueue {
     }
 
     CompletableFuture<TxnResponse> txn(TxnRequest.Builder txn, RpcCall call) {
+        return txn(txn, Command.newBuilder(), call);
+    }
+
+    private CompletableFuture<TxnResponse> txn(TxnRequest.Builder txn, Command.Builder command, RpcCall call) {
         TxnRequest request = txn.build();
         validator.txn(request);
         validator.size(request);
-        return writes.submit(Command.newBuilder().setTxn(request), Ack.ACK_QUORUM, call)
+        return writes.submit(command.setTxn(request), Ack.ACK_QUORUM, call)
                 .thenApply(done -> done.responseOr(TxnResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());
@@ -237,11 +247,13 @@ public final class LockWaitQueue {
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(place.key())));
         RpcCall caller = step(call);
         // The retries must not keep the original call and its request in memory.
-        caller.setRequest(call.rule(), null);
+        caller.setRequest(AccessRule.OPEN, null);
         caller.setReservation(null);
-        // The token may have expired during the wait.
-        caller.setOnBehalfOf(place.user());
-        return cleanups.run(place.key().size(), () -> txn(delete, step(caller)))
+        // The deletion needs no permission. Otherwise the key of a waiter that has lost its permission would block the
+        // queue.
+        Command byCluster =
+                Command.newBuilder().setUser(place.user()).setByCluster(true).build();
+        return cleanups.run(place.key().size(), () -> txn(delete, byCluster.toBuilder(), step(caller)))
                 .thenCompose(unused -> CompletableFuture.failedFuture(why));
     }
 
@@ -287,16 +299,14 @@ public final class LockWaitQueue {
 
     /**
      * Waits until no key is older than the place's key, and then checks that this key still exists. There is no time
-     * limit. If the wait fails or the call is cancelled, the place is released.
+     * limit. If the wait fails, the call is cancelled or its caller loses its permission, the place is released.
      *
      * @return the header of that last check, or the place's own header if it was alone from the start
      */
     CompletableFuture<ResponseHeader> awaitTurn(Place place, RpcCall call) {
         CompletableFuture<ResponseHeader> turn = place.alone()
                 ? CompletableFuture.completedFuture(place.header())
-                : awaitOlderKeys(place, call)
-                        .thenCompose(first -> readKey(one(place.key()), call))
-                        .thenApply(keyLookup -> headerIfThere(place, keyLookup));
+                : awaitTurnWhilePermitted(place, call);
         return turn.thenApply(header -> {
                     if (call.isCancelled()) {
                         throw new KvException.Failed(KvError.CANCELLED); // The caller has gone, so release its place.
@@ -308,6 +318,28 @@ public final class LockWaitQueue {
                             && known.error() == KvError.SESSION_EXPIRED;
                     return expired ? CompletableFuture.failedFuture(failure) : leave(place, call, failure);
                 });
+    }
+
+    private CompletableFuture<ResponseHeader> awaitTurnWhilePermitted(Place place, RpcCall call) {
+        RpcCall wait = step(call);
+        wait.setRequest(AccessRule.KEYS, keysOf(place));
+        CompletableFuture<ResponseHeader> turn = awaitOlderKeys(place, wait)
+                .thenCompose(first -> readKey(one(place.key()), wait))
+                .thenApply(keyLookup -> {
+                    ResponseHeader header = headerIfThere(place, keyLookup);
+                    authorization.checkNow(wait);
+                    return header;
+                });
+        authorization.failWhenDenied(wait, turn);
+        return cancelWith(call, wait, turn);
+    }
+
+    /** Returns a request that needs the same permissions as taking the place. */
+    private static TxnRequest keysOf(Place place) {
+        return TxnRequest.newBuilder()
+                .addSuccess(isEmpty(prefix(place.name())))
+                .addSuccess(put(place.key(), ByteString.EMPTY, 0))
+                .build();
     }
 
     private static ResponseHeader headerIfThere(Place place, KeyLookup keyLookup) {

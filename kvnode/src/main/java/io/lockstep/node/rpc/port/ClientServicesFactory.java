@@ -63,6 +63,7 @@ public final class ClientServicesFactory {
                 leases,
                 new LockWaitQueue.Bounds(
                         node.watches(),
+                        authorization,
                         limits.requests().timeout(),
                         new LargeRequestLimiter(node.admission(), "lock_requests")));
         var resources =

@@ -160,6 +160,17 @@ final class WatchCore {
         }
     }
 
+    /** Cancels a watch whose client has lost its permission. */
+    void deny(Watcher watcher, String reason) {
+        remove(watcher);
+        watcher.stream.send(
+                WatchResponse.newBuilder()
+                        .setWatchId(watcher.id)
+                        .setCanceled(true)
+                        .setCancelReason(reason),
+                revision.getAsLong());
+    }
+
     private void remove(Watcher watcher) {
         watcher.stream.watchers.remove(watcher.id);
         forget(watcher);

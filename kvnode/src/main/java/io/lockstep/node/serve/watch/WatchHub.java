@@ -5,6 +5,7 @@ import io.lockstep.node.state.apply.AppliedChanges;
 import io.lockstep.node.state.mvcc.KeyChange;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,10 @@ import org.slf4j.LoggerFactory;
  * <p>The apply thread adds each batch of changes to a queue, and never waits. If the queue is full, the batch is
  * dropped, and the watchers later read its changes from disk. The number of queued client requests is also bounded,
  * because each stream can have only a limited number of requests in flight.
+ *
+ * <p>A client never gets a change that was made after it lost its permission. Changes reach the watch thread only after
+ * their view was published, so the newest permissions are at least as new as those changes. The thread therefore looks at
+ * the newest permissions before it delivers changes, and checks all watchers if they differ from the last ones.
  */
 public final class WatchHub implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
@@ -37,6 +43,10 @@ public final class WatchHub implements AutoCloseable {
     private final WatchLimits limits;
     private final Supplier<ReadView> views;
     private WatchCore core;
+
+    /** The permissions against which all watchers were last checked. Each change makes a new object. Watch thread only. */
+    private @Nullable Object checked;
+
     private final ScheduledExecutorService thread = daemon("lockstep-watch");
     private final ScheduledExecutorService reads = daemon("lockstep-watch-reads");
     private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
@@ -63,8 +73,36 @@ public final class WatchHub implements AutoCloseable {
         this.limits = limits;
         this.views = views;
         this.core = newCore();
-        thread.scheduleWithFixedDelay(
-                () -> run(now -> now.tick(System.nanoTime())), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(() -> run(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void tick(WatchCore to) {
+        enforcePermissions(to);
+        to.tick(System.nanoTime());
+    }
+
+    private void enforcePermissions(WatchCore to) {
+        if (to.watchers() == 0) {
+            return;
+        }
+        try (ReadView view = views.get()) {
+            if (view.permissions() == checked) {
+                return;
+            }
+            checked = view.permissions();
+            for (WatchStream stream : streams) {
+                for (Watcher watcher : List.copyOf(stream.watchers.values())) {
+                    stream.denial(watcher.range, view).ifPresent(reason -> to.deny(watcher, reason));
+                }
+            }
+        }
+    }
+
+    /** Checks a new watch against the newest permissions. */
+    Optional<String> denial(WatchStream stream, WatchRange range) {
+        try (ReadView view = views.get()) {
+            return stream.denial(range, view);
+        }
     }
 
     private WatchCore newCore() {
@@ -130,7 +168,9 @@ public final class WatchHub implements AutoCloseable {
             return;
         }
         // Later batches get a task of their own, so that constant writes can't starve the clients' requests.
-        for (int left = batches.size(); left > 0; left--) {
+        int count = batches.size();
+        enforcePermissions(to); // after counting, because a later batch may follow a later change of permissions
+        for (int left = count; left > 0; left--) {
             AppliedChanges next = batches.remove();
             queuedBytes.addAndGet(-sizeBytes(next));
             to.changes(next);
@@ -196,7 +236,10 @@ public final class WatchHub implements AutoCloseable {
         try (ReadView view = views.get()) {
             compactRevision = view.compactRevision();
             CatchUpRead.Found found = asked.read(view, limits.history());
-            submit(to -> to.caughtUp(found));
+            submit(to -> {
+                enforcePermissions(to);
+                to.caughtUp(found);
+            });
         } catch (RuntimeException | Error e) {
             // The core starts no other read until it has a result for this one.
             LOG.warn("history can't be read for watchers that are behind; will try again", e);

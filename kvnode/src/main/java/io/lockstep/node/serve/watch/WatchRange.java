@@ -22,6 +22,14 @@ record WatchRange(ByteString key, @Nullable ByteString end, boolean single) {
         return new WatchRange(start, rangeEnd.equals(ZERO) ? null : rangeEnd, false);
     }
 
+    /** Returns the end as a request gives it. */
+    ByteString rangeEnd() {
+        if (single) {
+            return ByteString.EMPTY;
+        }
+        return end == null ? ZERO : end;
+    }
+
     boolean isEmpty() {
         return !single && end != null && ORDER.compare(key, end) >= 0;
     }

@@ -1,6 +1,9 @@
 package io.lockstep.node.serve.watch;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.api.WatchResponse;
+import io.lockstep.node.state.mvcc.ReadView;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the responses of one watch stream. The watch thread calls these methods, so they must not block. */
@@ -33,6 +36,14 @@ public interface WatchResponseSink {
 
     /** Signals that the {@link #backlog} was discarded, because the client does not read and others need the memory. */
     default void onStalled() {}
+
+    /**
+     * Returns why the client may not watch these keys under the view's permissions, or empty if it may. Called when a watch
+     * is created, and again whenever users or roles have changed.
+     */
+    default Optional<String> denial(ByteString key, ByteString rangeEnd, ReadView view) {
+        return Optional.empty();
+    }
 
     /** Ends the stream with an error. */
     void fail(Throwable failure);

@@ -2,9 +2,11 @@ package io.lockstep.node.serve.watch;
 
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
+import io.lockstep.node.state.mvcc.ReadView;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,7 +44,11 @@ public final class WatchStream {
     /** @param whenEnded runs on the watch thread when the watch has ended or is refused */
     public CompletableFuture<?> create(WatchCreateRequest request, Runnable whenEnded) {
         return hub.submit(core -> {
-            Watcher watcher = core.create(this, request);
+            // The permissions may have changed since the request was checked, and the hub checks only existing
+            // watchers.
+            Optional<String> denial = hub.denial(this, WatchRange.of(request.getKey(), request.getRangeEnd()));
+            denial.ifPresent(reason -> core.refuse(this, reason));
+            Watcher watcher = denial.isPresent() ? null : core.create(this, request);
             if (watcher == null) {
                 whenEnded.run();
             } else {
@@ -85,6 +91,10 @@ public final class WatchStream {
 
     boolean isReady() {
         return sink.isReady();
+    }
+
+    Optional<String> denial(WatchRange range, ReadView view) {
+        return sink.denial(range.key(), range.rangeEnd(), view);
     }
 
     void onStalled() {
