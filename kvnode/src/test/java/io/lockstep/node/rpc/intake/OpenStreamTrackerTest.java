@@ -6,6 +6,8 @@ import io.grpc.Status;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchRequest;
 import io.lockstep.api.WatchResponse;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.JsonPaths;
@@ -21,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -38,6 +41,7 @@ class OpenStreamTrackerTest {
             TestLimits.DEFAULTS.with(new RpcLimits.Streams(100, Duration.ofSeconds(3), Duration.ofMinutes(5))),
             call -> Optional.empty());
     private int visits;
+    private int sent;
 
     @Test
     void idleStream_isVisitedAFewTimesAMinute() {
@@ -57,6 +61,24 @@ class OpenStreamTrackerTest {
         assertThat(open(2)).isTrue();
     }
 
+    @Test
+    void stream_thatLosesItsPermissionBetweenTwoTicks_sendsNothingMore() {
+        AtomicBoolean permitted = new AtomicBoolean(true);
+        var stream = new StreamCall<>(new CountingOutlet(), RPC, metrics, RpcCall.beginStream(), false, 1);
+        stream.setPermissionCheck(() -> {
+            if (!permitted.get()) {
+                throw new KvException.Rejected(KvError.PERMISSION_DENIED);
+            }
+        });
+        stream.send(WatchResponse.getDefaultInstance());
+
+        permitted.set(false);
+        stream.send(WatchResponse.getDefaultInstance());
+
+        assertThat(sent).isOne();
+        assertThat(stream.isOver()).isTrue();
+    }
+
     private boolean open(int clientPort) {
         RpcCall opened = RpcCall.beginStream();
         opened.setClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort));
@@ -71,7 +93,9 @@ class OpenStreamTrackerTest {
         }
 
         @Override
-        public void send(WatchResponse answer) {}
+        public void send(WatchResponse answer) {
+            sent++;
+        }
 
         @Override
         public void close(Status status) {}
