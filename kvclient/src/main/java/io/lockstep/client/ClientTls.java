@@ -4,7 +4,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The PEM files for TLS connections to the servers.
+ * The PEM files for TLS connections to the servers. The client judges a server's certificate as etcdctl does. The
+ * certificate must have the endpoint's host among its subject alternative names, and the limits of its CAs apply.
  *
  * @param ca the authorities that may sign the servers' certificates; if empty, the JVM's trust store is used
  * @param certificate the client's own certificate chain; give both this and {@code key}, or neither

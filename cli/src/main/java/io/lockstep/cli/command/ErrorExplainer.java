@@ -145,6 +145,8 @@ public final class ErrorExplainer {
             case CLIENT_CERTIFICATE_REFUSED, HANDSHAKE_REFUSED -> "check --cert and --key, and the server's log";
             case CLIENT_CERTIFICATE_EXPIRED -> "renew it, or correct the server's clock";
             case SERVER_CERTIFICATE_EXPIRED -> "renew it, or correct this machine's clock";
+            case SERVER_CERTIFICATE_REFUSED, KEY_USAGE_OF_BORINGSSL ->
+                "use a host in --endpoints that the certificate names, or give the server a valid one";
             case PORT_WITHOUT_TLS -> "try http:// in --endpoints, without --cacert";
             case UNKNOWN_AUTHORITY, PORT_WITH_TLS ->
                 "check --endpoints, and TLS (https:// and --cacert) if the cluster uses it";

@@ -2,8 +2,8 @@ package io.lockstep.cli.command;
 
 import io.lockstep.client.ClientTls;
 import io.lockstep.client.Endpoint;
-import io.lockstep.proto.pem.Certificates;
 import io.lockstep.proto.pem.KeyAndCertificateChain;
+import io.lockstep.proto.pem.VerifyingTrustManager;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -34,14 +34,13 @@ public final class MemberPageReader {
     }
 
     private static SSLSocketFactory sockets(ClientTls tls) throws IOException {
-        SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-        if (tls.ca().isPresent()) {
-            builder.trustManager(Certificates.read(tls.ca().get()));
-        }
+        SslContextBuilder builder = SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .trustManager(VerifyingTrustManager.of(tls.ca()));
         if (tls.certificate().isPresent()) {
             KeyAndCertificateChain own = KeyAndCertificateChain.read(
                     tls.certificate().get(), tls.key().orElseThrow());
-            builder.keyManager(own.key(), own.chain());
+            builder.keyManager(own.keyManagers());
         }
         return ((JdkSslContext) builder.build()).context().getSocketFactory();
     }

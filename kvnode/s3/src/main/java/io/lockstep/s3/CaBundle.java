@@ -1,20 +1,16 @@
 package io.lockstep.s3;
 
 import io.lockstep.proto.failure.ExceptionMessages;
-import io.lockstep.proto.pem.Certificates;
+import io.lockstep.proto.pem.RefusedCertificateException;
+import io.lockstep.proto.pem.VerifyingTrustManager;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /** A PEM file of private CAs. The JVM's own CAs stay trusted, because a member may rely on its trust store. */
 record CaBundle(String file, String setting) {
@@ -35,10 +31,12 @@ record CaBundle(String file, String setting) {
         /** Written and read by the threads that connect. */
         private volatile X509TrustManager current = read();
 
+        private final X509TrustManager jvm = manager(Optional.empty());
+
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             try {
-                current.checkServerTrusted(chain, authType);
+                check(chain, authType);
             } catch (CertificateException untrusted) {
                 try {
                     current = read();
@@ -46,7 +44,18 @@ record CaBundle(String file, String setting) {
                     untrusted.addSuppressed(unreadable);
                     throw untrusted;
                 }
+                check(chain, authType);
+            }
+        }
+
+        private void check(X509Certificate[] chain, String authType) throws CertificateException {
+            try {
                 current.checkServerTrusted(chain, authType);
+            } catch (RefusedCertificateException refused) {
+                if (refused.kind() != RefusedCertificateException.Kind.UNKNOWN_CA) {
+                    throw refused;
+                }
+                jvm.checkServerTrusted(chain, authType);
             }
         }
 
@@ -57,29 +66,21 @@ record CaBundle(String file, String setting) {
 
         @Override
         public X509Certificate[] getAcceptedIssuers() {
-            return current.getAcceptedIssuers();
+            return Stream.of(current, jvm)
+                    .flatMap(manager -> Stream.of(manager.getAcceptedIssuers()))
+                    .toArray(X509Certificate[]::new);
         }
     }
 
     private X509TrustManager read() {
-        try {
-            List<X509Certificate> all = new ArrayList<>(Certificates.read(Path.of(file)));
-            all.addAll(List.of(manager(null).getAcceptedIssuers()));
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (X509Certificate authority : all) {
-                store.setCertificateEntry("ca" + store.size(), authority);
-            }
-            return manager(store);
-        } catch (IOException | GeneralSecurityException e) {
-            throw new SetupException(setting + " must name a PEM file with certificates: " + ExceptionMessages.of(e));
-        }
+        return manager(Optional.of(Path.of(file)));
     }
 
-    /** @param store null for the JVM's */
-    private static X509TrustManager manager(@Nullable KeyStore store) throws GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return (X509TrustManager) factory.getTrustManagers()[0];
+    private X509TrustManager manager(Optional<Path> authorities) {
+        try {
+            return VerifyingTrustManager.of(authorities);
+        } catch (IOException e) {
+            throw new SetupException(setting + " must name a PEM file with certificates: " + ExceptionMessages.of(e));
+        }
     }
 }

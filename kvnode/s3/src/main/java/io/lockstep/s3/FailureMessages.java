@@ -2,6 +2,8 @@ package io.lockstep.s3;
 
 import com.google.common.base.Throwables;
 import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.pem.RefusedCertificateException;
+import io.lockstep.proto.pem.RefusedCertificateException.Kind;
 import io.lockstep.proto.text.ShellQuoting;
 import io.lockstep.proto.time.TimestampFormat;
 import java.net.URI;
@@ -13,6 +15,7 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -105,13 +108,24 @@ record FailureMessages(S3Url url, Optional<URI> endpoint, ProxyRoutePlanner rout
         if (cause instanceof SetupException) {
             return firstLine(cause);
         }
-        if (cause instanceof CertificateExpiredException || cause instanceof CertificateNotYetValidException) {
+        Optional<Kind> refusal = Throwables.getCausalChain(failed).stream()
+                .flatMap(each -> each instanceof RefusedCertificateException refused
+                        ? Stream.of(refused.kind())
+                        : Stream.empty())
+                .findFirst();
+        if (refusal.equals(Optional.of(Kind.OTHER))) {
+            return who + " has a certificate that is refused (" + firstLine(cause) + "): replace it";
+        }
+        if (refusal.equals(Optional.of(Kind.DATES))
+                || cause instanceof CertificateExpiredException
+                || cause instanceof CertificateNotYetValidException) {
             return who + " has a certificate that is not valid at this machine's time, " + now() + " ("
                     + firstLine(cause) + "): set the clock, or renew the certificate";
         }
-        if (Throwables.getCausalChain(failed).stream()
-                .anyMatch(each ->
-                        each instanceof CertPathBuilderException || each instanceof CertPathValidatorException)) {
+        if (refusal.isPresent()
+                || Throwables.getCausalChain(failed).stream()
+                        .anyMatch(each -> each instanceof CertPathBuilderException
+                                || each instanceof CertPathValidatorException)) {
             return who + " has a certificate from an authority that is not trusted: "
                     + bundle.map(given -> "add the authority's certificate to " + ShellQuoting.of(given.file())
                                     + ", which is " + given.setting())

@@ -11,14 +11,19 @@ import picocli.CommandLine;
 /** Our own server, started with etcd's flags. It runs in this JVM: the first seconds of one of its own cost more than most of these tests. */
 record LockstepServer(KvNode node, ServerLocation location) implements Server {
     static Server start() {
-        return ServerLocation.startIn(location -> new LockstepServer(node(location.flags()), location));
+        return ServerLocation.startIn(location -> start(location, location.flags()));
+    }
+
+    static Server start(ServerLocation location, List<String> flags) {
+        return new LockstepServer(node(flags), location);
     }
 
     private static KvNode node(List<String> arguments) {
         NodeFlags flags = new NodeFlags();
+        SettingSources sources = SettingSources.of(arguments, Map.of(), Settings.names());
         new CommandLine(flags)
-                .setDefaultValueProvider(SettingSources.of(arguments, Map.of(), Settings.names()))
-                .parseArgs(arguments.toArray(String[]::new));
+                .setDefaultValueProvider(sources)
+                .parseArgs(sources.arguments().toArray(String[]::new));
         return KvNode.start(flags.toConfig());
     }
 

@@ -4,7 +4,9 @@ import static io.lockstep.proto.pem.Der.BIT_STRING;
 import static io.lockstep.proto.pem.Der.INTEGER;
 import static io.lockstep.proto.pem.Der.OCTET_STRING;
 import static io.lockstep.proto.pem.Der.SEQUENCE;
+import static io.lockstep.proto.pem.Der.content;
 import static io.lockstep.proto.pem.Der.element;
+import static io.lockstep.proto.pem.Der.nextTag;
 
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -99,34 +101,5 @@ public final class PrivateKeys {
             }
         }
         throw new IOException("\"" + file + "\" holds an EC key that does not name its curve");
-    }
-
-    private static int nextTag(ByteBuffer in) {
-        return in.duplicate().get() & 0xff;
-    }
-
-    /** Returns the content of the DER element at the buffer's position, and advances the buffer past it. */
-    private static ByteBuffer content(ByteBuffer in, int tag) {
-        if ((in.get() & 0xff) != tag) {
-            throw new IllegalArgumentException("unexpected element");
-        }
-        int length = in.get() & 0xff;
-        if (length >= 0x80) {
-            int bytes = length & 0x7f;
-            length = 0;
-            for (int i = 0; i < bytes; i++) {
-                length = length << 8 | (in.get() & 0xff);
-            }
-        }
-        ByteBuffer content = in.slice(in.position(), length(in, length));
-        in.position(in.position() + length);
-        return content;
-    }
-
-    private static int length(ByteBuffer in, int length) {
-        if (length < 0 || length > in.remaining()) {
-            throw new BufferUnderflowException();
-        }
-        return length;
     }
 }

@@ -2,8 +2,8 @@ package io.lockstep.client.internal.call;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.lockstep.client.ClientTls;
-import io.lockstep.proto.pem.Certificates;
 import io.lockstep.proto.pem.KeyAndCertificateChain;
+import io.lockstep.proto.pem.VerifyingTrustManager;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
@@ -82,14 +82,11 @@ final class RenewingSslContext extends SslContext {
             }
         }
         try {
-            SslContextBuilder builder = GrpcSslContexts.forClient();
-            if (tls.ca().isPresent()) {
-                builder.trustManager(Certificates.read(tls.ca().get()));
-            }
+            SslContextBuilder builder = GrpcSslContexts.forClient().trustManager(VerifyingTrustManager.of(tls.ca()));
             if (tls.certificate().isPresent() && tls.key().isPresent()) {
                 KeyAndCertificateChain own = KeyAndCertificateChain.read(
                         tls.certificate().get(), tls.key().get());
-                builder.keyManager(own.key(), own.chain());
+                builder.keyManager(own.keyManagers());
             }
             return builder.build();
         } catch (IOException bad) {

@@ -28,9 +28,18 @@ public enum TlsProblem {
             "the server's certificate has expired, or is not valid yet",
             "renew it, or correct this machine's clock"),
     UNKNOWN_AUTHORITY(
-            "unable to find valid certification path|does not chain with any of the trust anchors|Signature does not match",
+            "is not from a trusted CA",
             "the server's certificate is not from an authority that this client trusts",
             "pass the cluster's CA file to KvClientBuilder.tls"),
+    SERVER_CERTIFICATE_REFUSED(
+            "the certificate of ",
+            "this client refuses the server's certificate",
+            "use a host that the certificate names, or give the server a valid one"),
+    /** gRPC prefers BoringSSL if an application has it on its class path. */
+    KEY_USAGE_OF_BORINGSSL(
+            "KEY_USAGE_BIT_INCORRECT",
+            "BoringSSL needs the key usage digitalSignature in the server's certificate",
+            "add that usage, or start Java with -Dio.netty.handler.ssl.noOpenSsl=true"),
     PORT_WITHOUT_TLS(
             "closed while performing TLS negotiation|not an SSL/TLS record",
             "this port may not use TLS",

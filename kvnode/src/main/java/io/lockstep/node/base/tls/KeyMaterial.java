@@ -4,6 +4,7 @@ import io.lockstep.proto.pem.Certificates;
 import io.lockstep.proto.pem.KeyAndCertificateChain;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -11,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 
 /** A port's private key, certificate chain and trusted CAs. The key has been checked against the certificate. */
@@ -22,6 +24,18 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X5
                 ? Optional.of(Certificates.read(files.authorities().get()))
                 : Optional.empty();
         return new KeyMaterial(own.key(), own.chain(), authorities);
+    }
+
+    /** netty lets BoringSSL keep the parsed key between handshakes only if it gets the key itself, instead of a manager. */
+    SslContextBuilder builder(SslProvider provider, boolean isClient) throws IOException {
+        if (provider == SslProvider.JDK) {
+            KeyManagerFactory keys = new KeyAndCertificateChain(key, chain).keyManagers();
+            return isClient ? SslContextBuilder.forClient().keyManager(keys) : SslContextBuilder.forServer(keys);
+        }
+        SslContextBuilder builder = isClient
+                ? SslContextBuilder.forClient().keyManager(key, chain)
+                : SslContextBuilder.forServer(key, chain);
+        return builder.keyStoreType(KeyAndCertificateChain.KEY_STORE_TYPE);
     }
 
     /**

@@ -16,10 +16,12 @@ import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.net.ssl.X509TrustManager;
 
 /** One reading of a port's files, with the contexts that are built from it on demand. It is not thread-safe. */
 final class LoadedPortTls {
@@ -30,6 +32,7 @@ final class LoadedPortTls {
     private final KeyMaterial own;
     private final KeyMaterial shown;
     private final Set<BigInteger> revoked;
+    private final Optional<PortTrustManager> trust;
     private final Map<Kind, SslContext> contexts = new HashMap<>();
 
     /** When the first of the certificates that the contexts have accepted expires. Handshakes lower it on any thread. */
@@ -56,14 +59,30 @@ final class LoadedPortTls {
                 own.authorities().isPresent() && tls.rules().revocations().isPresent()
                         ? Certificates.revoked(tls.rules().revocations().get())
                         : Set.of();
+        Check check = new Check(setup, revoked, firstExpiryMillis);
+        this.trust = own.authorities().map(trusted -> new PortTrustManager(trusted, setup.onlyServers(), check));
     }
 
-    /** Returns the port's own certificates and its CAs, whose kind of key the other sides usually share. */
+    /** Returns the port's own certificates and its CAs with unusual keys, since the other sides usually share a CA's kind of key. */
     List<X509Certificate> certificates() {
         return Stream.concat(
                         Stream.of(own.chain().get(0), shown.chain().get(0)),
-                        own.authorities().orElse(List.of()).stream())
+                        authorities().stream().filter(ca -> !NativeTls.supportsKeyOf(ca)))
                 .toList();
+    }
+
+    List<X509Certificate> authorities() {
+        return own.authorities().orElse(List.of());
+    }
+
+    /** Returns what judges the other side's certificates, unless the port has no CAs. Any thread may call this, and the result. */
+    Optional<X509TrustManager> incomingTrust() {
+        return trust.map(X509TrustManager.class::cast);
+    }
+
+    /** Checks only the revocation list. Any thread may call this. */
+    void requireNotRevoked(X509Certificate[] chain) throws CertificateException {
+        TlsRules.requireNotRevoked(List.of(chain), revoked);
     }
 
     SslContext context(SslProvider provider, boolean isClient) throws IOException {
@@ -76,15 +95,13 @@ final class LoadedPortTls {
         SslContext context = contexts.get(kind);
         if (context == null) {
             TlsProtocols protocols = setup.tls().rules().protocols();
-            SslContextBuilder builder = (isClient ? forClient() : forServer())
+            SslContextBuilder builder = (isClient ? forClient(provider) : forServer(provider))
                     .sslProvider(provider)
                     .protocols(protocols.versions())
                     .ciphers(protocols.cipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
                     .applicationProtocolConfig(setup.alpn());
             if (provider != SslProvider.JDK) {
-                // netty passes the key through a store in memory, and the default kind spends 10,000 rounds of PBKDF2
-                // on it.
-                builder.keyStoreType("JKS").sessionCacheSize(MAX_NATIVE_SESSIONS);
+                builder.sessionCacheSize(MAX_NATIVE_SESSIONS);
             }
             context = KeyMaterial.build(builder, setup.tls().paths());
             contexts.put(kind, context);
@@ -98,43 +115,30 @@ final class LoadedPortTls {
         contexts.clear();
     }
 
-    private SslContextBuilder forServer() throws IOException {
-        SslContextBuilder builder = SslContextBuilder.forServer(own.key(), own.chain());
-        return own.authorities().isEmpty()
+    private SslContextBuilder forServer(SslProvider provider) throws IOException {
+        SslContextBuilder builder = own.builder(provider, false);
+        return trust.isEmpty()
                 ? builder
-                : builder.clientAuth(ClientAuth.REQUIRE).trustManager(trust(setup.onlyServers()));
+                : builder.clientAuth(ClientAuth.REQUIRE).trustManager(trust.get());
     }
 
-    private SslContextBuilder forClient() throws IOException {
-        SslContextBuilder builder = SslContextBuilder.forClient().keyManager(shown.key(), shown.chain());
-        return own.authorities().isEmpty()
+    private SslContextBuilder forClient(SslProvider provider) throws IOException {
+        SslContextBuilder builder = shown.builder(provider, true);
+        return trust.isEmpty()
                 ? builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
-                : builder.trustManager(trust(false));
-    }
-
-    private PortTrustManager trust(boolean onlyServers) throws IOException {
-        return new PortTrustManager(
-                own.authorities().orElseThrow(), new Check(setup, revoked, onlyServers, firstExpiryMillis));
+                : builder.trustManager(trust.get());
     }
 
     /** Native code holds the check, so it must not refer to the contexts: the collector could then never free them. */
-    private record Check(Setup setup, Set<BigInteger> revoked, boolean onlyServers, AtomicLong firstExpiryMillis)
+    private record Check(Setup setup, Set<BigInteger> revoked, AtomicLong firstExpiryMillis)
             implements PortTrustManager.Check {
         @Override
-        public void accept(X509Certificate[] chain) throws CertificateException {
-            setup.tls().rules().check(chain, revoked);
-            if (onlyServers) {
-                PortTrustManager.requireServer(chain);
+        public void accept(List<X509Certificate> presented, List<X509Certificate> path) throws CertificateException {
+            setup.tls().rules().check(presented.toArray(X509Certificate[]::new), revoked);
+            for (X509Certificate certificate : path) {
+                firstExpiryMillis.accumulateAndGet(certificate.getNotAfter().getTime(), Math::min);
             }
-            // An issuer that has expired already was sent along, but is not a part of the trusted path.
-            long nowMillis = System.currentTimeMillis();
-            for (X509Certificate certificate : chain) {
-                long expiryMillis = certificate.getNotAfter().getTime();
-                if (certificate.equals(chain[0]) || expiryMillis >= nowMillis) {
-                    firstExpiryMillis.accumulateAndGet(expiryMillis, Math::min);
-                }
-            }
-            setup.onTrusted().accept(chain[0]);
+            setup.onTrusted().accept(path.get(0));
         }
     }
 }

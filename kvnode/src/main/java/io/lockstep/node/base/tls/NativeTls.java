@@ -25,16 +25,18 @@ import org.slf4j.LoggerFactory;
 final class NativeTls {
     private static final Logger LOG = LoggerFactory.getLogger(NativeTls.class);
     private static final String SWITCH = "io.netty.handler.ssl.noOpenSsl";
+    private static final int DIGITAL_SIGNATURE = 0;
     private static final Set<Integer> CURVE_BITS = Set.of(256, 384);
 
-    /** BoringSSL's errors if the other side can't use any of the signatures or groups that it offers. */
+    /** BoringSSL's errors if the other side can't use any of the signatures or groups that it offers, or has a key that may not sign. */
     private static final List<String> DISAGREEMENTS = List.of(
             HandshakeFailure.NO_CERTIFICATE,
             "ALERT_HANDSHAKE_FAILURE",
             "ALERT_INTERNAL_ERROR", // from the JDK
             "WRONG_SIGNATURE_TYPE",
             "NO_COMMON_SIGNATURE_ALGORITHMS",
-            "NO_SHARED_GROUP");
+            "NO_SHARED_GROUP",
+            "KEY_USAGE_BIT_INCORRECT");
 
     private static final Supplier<Boolean> IS_USABLE = Suppliers.memoize(NativeTls::decide);
 
@@ -45,8 +47,16 @@ final class NativeTls {
         return IS_USABLE.get();
     }
 
-    /** Whether BoringSSL can sign and verify a handshake with this certificate's key. */
+    /**
+     * Whether BoringSSL can sign and verify a handshake with this certificate. Unlike Go, it insists on the key usage
+     * digitalSignature, which the recipe in Kubernetes' manual leaves out.
+     */
     static boolean supports(X509Certificate certificate) {
+        boolean[] usage = certificate.getKeyUsage();
+        return supportsKeyOf(certificate) && (usage == null || usage[DIGITAL_SIGNATURE]);
+    }
+
+    static boolean supportsKeyOf(X509Certificate certificate) {
         PublicKey key = certificate.getPublicKey();
         return key instanceof ECPublicKey curve
                 ? CURVE_BITS.contains(curve.getParams().getCurve().getField().getFieldSize())

@@ -1,7 +1,7 @@
 package io.lockstep.node.base.tls;
 
-import io.lockstep.proto.pem.Certificates;
 import io.lockstep.proto.pem.KeyAndCertificateChain;
+import io.lockstep.proto.pem.VerifyingTrustManager;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -58,11 +58,9 @@ public final class OutgoingTls {
                         ApplicationProtocolNames.HTTP_2));
         if (certificate.isPresent() && key.isPresent()) {
             KeyAndCertificateChain own = KeyAndCertificateChain.read(certificate.get(), key.get());
-            builder.keyManager(own.key(), own.chain().toArray(X509Certificate[]::new));
+            builder.keyManager(own.keyManagers());
         }
-        if (authorities.isPresent()) {
-            builder.trustManager(Certificates.read(authorities.get()).toArray(X509Certificate[]::new));
-        }
+        builder.trustManager(VerifyingTrustManager.of(authorities));
         return KeyMaterial.build(
                 builder,
                 Stream.of(certificate, key, authorities)

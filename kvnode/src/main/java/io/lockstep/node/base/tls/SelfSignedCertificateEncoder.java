@@ -6,6 +6,7 @@ import static io.lockstep.proto.pem.Der.OCTET_STRING;
 import static io.lockstep.proto.pem.Der.SEQUENCE;
 import static io.lockstep.proto.pem.Der.element;
 
+import io.lockstep.proto.pem.AlternativeNames;
 import io.netty.util.NetUtil;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,6 @@ final class SelfSignedCertificateEncoder {
     private static final X500Principal NAME = new X500Principal("O=Lockstep");
 
     private static final int EXTENSIONS = 0xa3;
-    private static final int IMPLICIT = 0x80;
     private static final int UTC_TIME = 0x17;
     private static final int GENERALIZED_TIME = 0x18;
     private static final int FIRST_YEAR_WITH_CENTURY = 2050;
@@ -66,8 +66,8 @@ final class SelfSignedCertificateEncoder {
     private static byte[] host(String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         return address == null
-                ? element(IMPLICIT | CertificateNames.DNS_NAME, host.getBytes(StandardCharsets.US_ASCII))
-                : element(IMPLICIT | CertificateNames.IP_ADDRESS, address);
+                ? element(AlternativeNames.DNS_NAME, host.getBytes(StandardCharsets.US_ASCII))
+                : element(AlternativeNames.IP_ADDRESS, address);
     }
 
     private static byte[] time(Instant time) {

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A client with an Ed25519 or P-521 key shows BoringSSL no certificate, and so looks like a client that has none. Its
  * host therefore gets the JDK's TLS for its next attempts. If one of those shows such a key, the port keeps to the JDK.
- * Both providers enforce the same rules, so a client gains nothing by provoking this.
+ * The same goes for a certificate without the key usage digitalSignature. Both providers enforce the same rules, so a client gains nothing by provoking this.
  */
 final class TlsProviderChoice {
     static final Duration TRIAL = Duration.ofMinutes(3); // gRPC's clients wait for up to two between their attempts
@@ -56,8 +56,11 @@ final class TlsProviderChoice {
     /** Takes note of a certificate that the port presents or trusts. */
     synchronized void onCertificate(X509Certificate certificate) {
         if (!needsJdk && !NativeTls.supports(certificate)) {
-            keepToJdk("BoringSSL supports only RSA, P-256 and P-384, and the certificate of "
-                    + certificate.getSubjectX500Principal() + " has another key");
+            String name = "the certificate of " + certificate.getSubjectX500Principal();
+            keepToJdk(
+                    NativeTls.supportsKeyOf(certificate)
+                            ? "BoringSSL needs the key usage digitalSignature, which " + name + " lacks"
+                            : "BoringSSL supports only RSA, P-256 and P-384, and " + name + " has another key");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.node.base.tls;
 
+import io.lockstep.proto.pem.RefusedCertificateException;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -20,27 +21,27 @@ public record TlsRules(
     public static final TlsRules NONE = new TlsRules(TlsProtocols.ALL, Optional.empty(), List.of(), List.of());
 
     /** @param revoked the revoked serial numbers; as in etcd, they match regardless of the issuer */
-    void check(X509Certificate[] chain, Set<BigInteger> revoked) throws CertificateException {
+    static void requireNotRevoked(List<X509Certificate> chain, Set<BigInteger> revoked) throws CertificateException {
         for (X509Certificate certificate : chain) {
             if (revoked.contains(certificate.getSerialNumber())) {
-                throw refusal(
+                throw new RefusedCertificateException(
                         certificate,
                         "is revoked (serial " + certificate.getSerialNumber().toString(16) + ")");
             }
         }
+    }
+
+    void check(X509Certificate[] chain, Set<BigInteger> revoked) throws CertificateException {
+        requireNotRevoked(List.of(chain), revoked);
         X509Certificate own = chain[0];
         if (!commonNames.isEmpty()
                 && CertificateNames.commonName(own)
                         .filter(commonNames::contains)
                         .isEmpty()) {
-            throw refusal(own, "has none of the allowed common names " + commonNames);
+            throw new RefusedCertificateException(own, "has none of the allowed common names " + commonNames);
         }
         if (!hostNames.isEmpty() && !CertificateNames.coversAny(own, hostNames)) {
-            throw refusal(own, "is for none of the allowed host names " + hostNames);
+            throw new RefusedCertificateException(own, "is for none of the allowed host names " + hostNames);
         }
-    }
-
-    private static CertificateException refusal(X509Certificate certificate, String why) {
-        return new CertificateException("the certificate of " + certificate.getSubjectX500Principal() + " " + why);
     }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
@@ -70,7 +71,7 @@ class KeyMaterialTest {
     }
 
     @Test
-    void chain_outOfOrderOrWithOtherCertificates_isPutInOrder() throws Exception {
+    void chain_withOtherCertificates_isSentAsItIs_unlessItIsTooLongForTheJdk() throws Exception {
         TestCa root = new TestCa("root");
         TestCa middle = root.authority("middle");
         X509Certificate own = middle.issue("port").writeTo(certificate, key).certificate();
@@ -80,7 +81,11 @@ class KeyMaterialTest {
                 Stream.of(own, root.certificate(), other, own, middle.certificate())
                         .map(TestCa::pem)
                         .collect(Collectors.joining()));
+        assertThat(load().chain()).containsExactly(own, root.certificate(), other, middle.certificate());
 
+        for (int i = 0; i < 5; i++) {
+            Files.writeString(certificate, TestCa.pem(new TestCa("bundled").certificate()), StandardOpenOption.APPEND);
+        }
         assertThat(load().chain()).containsExactly(own, middle.certificate(), root.certificate());
     }
 

@@ -20,7 +20,7 @@ class MemberTrustTest {
     @BeforeEach
     void trustCa() throws Exception {
         ca = new TestCa("ca");
-        trust = new PortTrustManager(List.of(ca.certificate()), PortTrustManager::requireServer);
+        trust = new PortTrustManager(List.of(ca.certificate()), true, (presented, path) -> {});
     }
 
     private void connect(X509Certificate... chain) throws CertificateException {
@@ -52,7 +52,8 @@ class MemberTrustTest {
     void certificate_ofAnAuthorityForClientsOnly_isRefused() throws Exception {
         TestCa ofClients = ca.goodFor(KeyPurposeId.id_kp_clientAuth).authority("clients");
         X509Certificate bob = ofClients.issue("bob").certificate();
-        assertThatThrownBy(() -> connect(bob, ofClients.certificate())).hasMessageContaining("usage of CN=clients");
+        assertThatThrownBy(() -> connect(bob, ofClients.certificate()))
+                .hasMessageContaining("CN=clients is not valid for servers");
     }
 
     @Test

@@ -22,7 +22,7 @@ class UnderscoreTrustTest {
     }
 
     private static void connect(TestCa trusted, TestCa.Issued shown) throws Exception {
-        new PortTrustManager(List.of(trusted.certificate()), chain -> {})
+        new PortTrustManager(List.of(trusted.certificate()), false, (presented, path) -> {})
                 .checkServerTrusted(
                         new X509Certificate[] {shown.certificate()},
                         "UNKNOWN",
