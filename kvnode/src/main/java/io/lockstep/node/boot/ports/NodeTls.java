@@ -3,6 +3,8 @@ package io.lockstep.node.boot.ports;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.tls.AutoCertificate;
 import io.lockstep.node.base.tls.MemberTls;
+import io.lockstep.node.base.tls.OwnCertificateCheck;
+import io.lockstep.node.base.tls.OwnCertificateCheck.Problem;
 import io.lockstep.node.base.tls.PemFiles;
 import io.lockstep.node.base.tls.TlsProtocols;
 import io.lockstep.node.base.tls.TlsRules;
@@ -16,14 +18,64 @@ import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.rpc.port.ClientTls;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The TLS of both ports, with the certificates that were given or those that the node generates. */
 public record NodeTls(NodeConfig config) {
-
+    private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
     private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
+
+    /**
+     * Reads the given certificates, and logs which of them will be refused. It does not touch the data directory.
+     *
+     * <p>A member that all others would refuse does not start. Members of an older release may still accept it, so a rolling
+     * upgrade would otherwise look healthy until its last step. Dates never stop the start: the clock may be wrong, and a
+     * running node reads renewed files.
+     *
+     * @throws IOException with a one-line message that says what is wrong with the files
+     */
+    public void checkCertificates() throws IOException {
+        List<Problem> problems = new ArrayList<>(problemsOfClientPort());
+        problems.addAll(problemsOfPeerPort());
+        boolean needsPeerTls = (config.initialCluster().size() > 1 || !config.newCluster())
+                && !PeerTlsMigrationCheck.isUnderWay(config);
+        Optional<Problem> fatal = problems.stream().filter(Problem::locksOut).findFirst();
+        if (needsPeerTls && fatal.isPresent()) {
+            throw new IOException(fatal.get().text());
+        }
+        problems.stream().map(Problem::text).distinct().forEach(LOG::warn);
+    }
+
+    private List<Problem> problemsOfClientPort() throws IOException {
+        try {
+            return config.clientTls().isEmpty()
+                    ? List.of()
+                    : checkFor(config.advertiseClientUrls())
+                            .ofClientPort(pem(config.clientTls().get()));
+        } catch (IOException e) {
+            throw new IOException("the certificates of the client port can't be used: " + e.getMessage(), e);
+        }
+    }
+
+    private List<Problem> problemsOfPeerPort() throws IOException {
+        try {
+            return config.peerTls().isEmpty()
+                    ? List.of()
+                    : checkFor(config.ports().peerUrlsOf(config.advertisePeerUrl()))
+                            .ofPeerPort(peer().orElseThrow().member());
+        } catch (IOException e) {
+            throw new IOException("the certificates of the peer port can't be used: " + e.getMessage(), e);
+        }
+    }
+
+    private static OwnCertificateCheck checkFor(List<HostPort> advertised) {
+        return new OwnCertificateCheck(advertised.stream().map(HostPort::host).toList(), Instant.now());
+    }
 
     /**
      * Validates the TLS settings, and generates certificates that are missing or expiring. The caller has locked the

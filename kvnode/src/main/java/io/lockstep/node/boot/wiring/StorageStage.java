@@ -69,6 +69,8 @@ final class StorageStage {
         clock = context.clock();
         leaseClock = new LeaseClock(clock::nanoTime);
         ArchiverFactory.check(config);
+        NodeTls tls = new NodeTls(config);
+        tls.checkCertificates();
         UnfinishedRestore.requireNone(config.dataDirectory());
         TwoStores.refuse(config.dataDirectory());
         directory = parts.opened(DataDirectory.open(config.dataDirectory())).path();
@@ -76,7 +78,6 @@ final class StorageStage {
         PortAvailabilityCheck.require(config);
         NativeLibraries.load(directory);
         PeerTlsMigrationCheck.check(config);
-        NodeTls tls = new NodeTls(config);
         tls.prepare();
         identity = NodeIdentity.of(config, tls.peer(), isLost);
         completionExecutors = parts.opened(new CompletionExecutors());
