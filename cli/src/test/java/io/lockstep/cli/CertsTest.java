@@ -2,6 +2,7 @@ package io.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.TestCertificate;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.TlsFiles;
@@ -91,6 +92,19 @@ final class CertsTest {
                 .isEqualTo("CN=ann");
         assertThat(directory.resolve("ann/ca.key")).doesNotExist();
         assertThat(more.out()).contains("--trusted-ca-file certs/ca.crt");
+    }
+
+    @Test
+    void certs_ofAnEarlierCa_endWithIt_andAreNotMadeOnceItHasExpired() throws Exception {
+        kv("certs --days 7");
+        kv("certs --ca certs --out ann");
+        assertThat(certificate("ann/client.crt").getNotAfter())
+                .isEqualTo(certificate("certs/ca.crt").getNotAfter());
+
+        TestCertificate.Signed old = TestCertificate.ca("old").expired().selfSigned();
+        TestCertificate.write(directory.resolve("certs/ca.crt"), List.of(old));
+        old.writeKey(directory.resolve("certs/ca.key"));
+        assertThat(kv("certs --ca certs --out bob").err()).contains("ca.crt\" expired at ", "leave out --ca");
     }
 
     @Test

@@ -14,7 +14,9 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Date;
+import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -53,8 +55,12 @@ public final class CertificateAuthority {
     public static CertificateAuthority create(String name, Duration validity) throws GeneralSecurityException {
         KeyPair pair = newPair();
         X500Name self = name(name);
-        X509v3CertificateBuilder builder =
-                builder(self, self, pair.getPublic(), validity, new BigInteger(SERIAL_BITS, new SecureRandom()));
+        X509v3CertificateBuilder builder = builder(
+                self,
+                self,
+                pair.getPublic(),
+                Instant.now().plus(validity),
+                new BigInteger(SERIAL_BITS, new SecureRandom()));
         try {
             JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
@@ -73,7 +79,7 @@ public final class CertificateAuthority {
     /**
      * Loads an authority that {@link #create} made.
      *
-     * @throws IOException if a file is missing, or does not belong to such an authority
+     * @throws IOException if a file is missing, does not belong to such an authority, or has expired
      */
     public static CertificateAuthority load(Path certificateFile, Path keyFile) throws IOException {
         KeyAndCertificateChain own = KeyAndCertificateChain.read(certificateFile, keyFile);
@@ -85,6 +91,11 @@ public final class CertificateAuthority {
             throw new IOException("\"" + certificateFile + "\" and \"" + keyFile
                     + "\" are not the certificate and key of a CA that \"kv certs\" made");
         }
+        Instant end = certificate.getNotAfter().toInstant();
+        if (end.isBefore(Instant.now())) {
+            throw new IOException(
+                    "\"" + certificateFile + "\" expired at " + end + ": leave out --ca to create new CAs");
+        }
         return new CertificateAuthority(new CertificateWithKey(certificate, own.key()));
     }
 
@@ -92,7 +103,11 @@ public final class CertificateAuthority {
         return own;
     }
 
-    /** @throws IllegalArgumentException if a host is neither a name nor an IP address */
+    /**
+     * Signs a certificate that ends with this authority at the latest, since nobody accepts it after that.
+     *
+     * @throws IllegalArgumentException if a host is neither a name nor an IP address
+     */
     public CertificateWithKey sign(CertificateSubject subject, Duration validity) throws GeneralSecurityException {
         KeyPair pair = newPair();
         try {
@@ -102,7 +117,9 @@ public final class CertificateAuthority {
                             new JcaX509CertificateHolder(issuer).getSubject(),
                             name(subject.commonName()),
                             pair.getPublic(),
-                            validity,
+                            Collections.min(List.of(
+                                    Instant.now().plus(validity),
+                                    issuer.getNotAfter().toInstant())),
                             new BigInteger(SERIAL_BITS, random))
                     .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
@@ -130,13 +147,12 @@ public final class CertificateAuthority {
     }
 
     private static X509v3CertificateBuilder builder(
-            X500Name issuer, X500Name subject, PublicKey key, Duration validity, BigInteger serial) {
-        Instant now = Instant.now();
+            X500Name issuer, X500Name subject, PublicKey key, Instant end, BigInteger serial) {
         return new JcaX509v3CertificateBuilder(
                 issuer,
                 serial.add(BigInteger.ONE),
-                Date.from(now.minus(CLOCKS_DIFFER)),
-                Date.from(now.plus(validity)),
+                Date.from(Instant.now().minus(CLOCKS_DIFFER)),
+                Date.from(end),
                 subject,
                 key);
     }

@@ -65,7 +65,8 @@ final class CertsCommand implements Callable<Integer> {
     @Option(
             names = "--days",
             paramLabel = "N",
-            description = "How many days the certificates are valid, 1 to 3650. Default: 365.")
+            description =
+                    "How many days the certificates are valid, 1 to 3650, and at most as long as their CA. Default: 365.")
     int days = 365;
 
     @Option(
