@@ -1,6 +1,7 @@
 package io.lockstep.node.boot.metrics;
 
 import io.lockstep.node.base.tls.CertificateExpiry;
+import io.lockstep.node.base.tls.MemberTls;
 import io.lockstep.node.base.tls.PemFiles;
 import io.lockstep.node.boot.ports.NodeTls;
 import io.lockstep.node.config.NodeConfig;
@@ -8,7 +9,6 @@ import io.lockstep.node.rpc.port.ClientTls;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -20,32 +20,35 @@ public final class CertificateMetrics {
 
     public static void register(PrometheusRegistry registry, NodeConfig config) {
         NodeTls tls = new NodeTls(config);
-        Optional<Path> client = tls.client().map(ClientTls::certificate);
-        Optional<Path> peer = tls.peer().map(each -> each.member().files().certificate());
+        Optional<PemFiles> client = tls.client().map(ClientTls::files);
+        Optional<MemberTls> peer = tls.peer().map(each -> each.member());
         if (client.isEmpty() && peer.isEmpty()) {
             return;
         }
         GaugeWithCallback.builder()
                 .name("lockstep_certificate_end_time_seconds")
-                .help("When the certificate of the port ends, in seconds since 1970.")
+                .help("When the certificate of the port or its CA ends, in seconds since 1970.")
                 .labelNames("port")
                 .callback(point -> {
                     report(point, "client", client);
-                    report(point, "peer", peer);
-                    report(
-                            point,
-                            "peer-client",
-                            tls.peer().flatMap(each -> each.member().outgoing()).map(PemFiles::certificate));
+                    report(point, "peer", peer.map(MemberTls::files));
+                    report(point, "peer-client", peer.flatMap(CertificateMetrics::outgoing));
                 })
                 .register(registry);
     }
 
-    private static void report(GaugeWithCallback.Callback point, String port, Optional<Path> file) {
-        if (file.isEmpty()) {
+    private static Optional<PemFiles> outgoing(MemberTls tls) {
+        return tls.outgoing()
+                .map(own ->
+                        new PemFiles(own.certificate(), own.key(), tls.files().authorities()));
+    }
+
+    private static void report(GaugeWithCallback.Callback point, String port, Optional<PemFiles> files) {
+        if (files.isEmpty()) {
             return;
         }
         try {
-            point.call(CertificateExpiry.end(file.get()).getEpochSecond(), port);
+            point.call(CertificateExpiry.end(files.get()).getEpochSecond(), port);
         } catch (IOException e) {
             // Report an unreadable certificate as expired, because the node could not restart with it.
             point.call(0, port);

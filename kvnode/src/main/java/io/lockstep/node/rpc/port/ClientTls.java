@@ -15,7 +15,7 @@ public record ClientTls(Path certificate, Path key, Optional<Path> trustedCa, Tl
         this(certificate, key, trustedCa, TlsRules.NONE);
     }
 
-    PemFiles files() {
+    public PemFiles files() {
         return new PemFiles(certificate, key, trustedCa);
     }
 }
