@@ -111,7 +111,9 @@ public final class CertificateVerifier {
                         return through(issuer, path);
                     }
                 } catch (RefusedCertificateException e) {
-                    refusal = refusal == null || e.kind().compareTo(refusal.kind()) > 0 ? e : refusal;
+                    if (refusal == null || e.kind().compareTo(refusal.kind()) > 0) {
+                        refusal = e;
+                    }
                 }
             }
             throw refusal != null ? refusal : unknownCa(path);
