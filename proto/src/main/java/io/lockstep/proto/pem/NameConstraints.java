@@ -118,7 +118,7 @@ record NameConstraints(List<Der.Element> permitted, List<Der.Element> excluded) 
             return text.indexOf('@') > 0 ? text.substring(text.lastIndexOf('@') + 1) : "";
         }
         Matcher uri = HOST_OF_URI.matcher(text);
-        return uri.matches() && AlternativeNames.address(uri.group(1)).isEmpty() ? uri.group(1) : "";
+        return (uri.matches() && AlternativeNames.address(uri.group(1)).isEmpty()) ? uri.group(1) : "";
     }
 
     private static boolean isDomain(String text) {
