@@ -291,6 +291,7 @@ class ImportRulesTest {
                         "datadir.identity.SingleMemberRebootstrap",
                         "boot.ports.NodeTls",
                         "base.tls.LoadedPortTls",
+                        "base.tls.OpenTlsConnections",
                         "raft.bootstrap.SplitBrainGuard",
                         "serve.read.ClockSource");
         assertThat(usersOf(".*MaintenanceClock.SYSTEM"))

@@ -122,7 +122,7 @@ class TlsNodeTest {
     }
 
     @Test
-    void watch_whileCertificatesAndTheCaAreReplaced_livesOnNextToWhomTheNewCaCovers() throws Exception {
+    void watch_whileCertificatesAndTheCaAreReplaced_livesOnUntilItsCaIsRemoved() throws Exception {
         List<String> seen = new CopyOnWriteArrayList<>();
         StreamObserver<WatchRequest> requests = WatchGrpc.newStub(root).watch(new StreamObserver<WatchResponse>() {
             @Override
@@ -151,14 +151,13 @@ class TlsNodeTest {
 
         Path tls = directory.resolve("tls");
         TestCa next = new TestCa("next");
-        next.writeTo(tls.resolve("ca.crt"));
+        TestCa.write(tls.resolve("ca.crt"), TestCa.pem(ca.certificate()) + TestCa.pem(next.certificate()));
         next.issue("server").writeTo(tls.resolve("server.crt"), tls.resolve("server.key"));
         TestClient covered = new TestClient(next, next.issue("root"));
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(covered.get(address(), "TLSv1.3", "/health")).contains("\"health\":\"true\""));
 
-        assertThat(client("root").get(address(), "TLSv1.3", "/health")).doesNotContain("HTTP/1.1");
         ManagedChannel fresh = covered.channel(address());
         try {
             put(fresh, "a");
@@ -167,7 +166,12 @@ class TlsNodeTest {
         }
         await().atMost(TIMEOUT).until(() -> seen.equals(List.of("created", "a")));
         put(root, "a"); // over the connection of before
-        await().atMost(TIMEOUT).until(() -> seen.equals(List.of("created", "a", "a")));
+        await().atMost(TIMEOUT).during(Duration.ofSeconds(2)).until(() -> seen.equals(List.of("created", "a", "a")));
+
+        next.writeTo(tls.resolve("ca.crt"));
+
+        await().atMost(TIMEOUT).until(() -> seen.size() > 3);
+        assertThat(seen.get(3)).contains("ended", "UNAVAILABLE");
     }
 
     @Test

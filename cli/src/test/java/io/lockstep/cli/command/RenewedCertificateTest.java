@@ -9,6 +9,7 @@ import io.lockstep.client.ClientTls;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.RetryPolicy;
+import io.lockstep.client.Watch;
 import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
@@ -16,7 +17,11 @@ import io.lockstep.node.config.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -62,9 +67,13 @@ class RenewedCertificateTest {
     }
 
     private KvClient client() {
+        return client(tls);
+    }
+
+    private KvClient client(ClientTls files) {
         return KvClient.builder()
                 .endpoints("https://" + endpoint)
-                .tls(tls)
+                .tls(files)
                 .timeout(TIMEOUT)
                 .retries(RetryPolicy.DEFAULT.withMaxUnreached(2))
                 .build();
@@ -80,6 +89,52 @@ class RenewedCertificateTest {
             await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(ClientException.class)
                     .until(() -> client.keys().get("k").isEmpty());
+        }
+    }
+
+    @Test
+    void client_whoseOldCertificateLosesItsCaAfterTheRenewal_reconnects_andLosesNoWriteAndNoEvent() throws Exception {
+        TestCa former = new TestCa("former");
+        former.issue("app").writeTo(certificate, key);
+        Path trusted = directory.resolve("ca.crt");
+        TestCa.write(trusted, TestCa.pem(ca.certificate()) + TestCa.pem(former.certificate()));
+        List<String> written = new ArrayList<>();
+        List<String> seen = new CopyOnWriteArrayList<>();
+        Path oldCertificate = Files.copy(certificate, directory.resolve("old.crt"));
+        Path oldKey = Files.copy(key, directory.resolve("old.key"));
+        try (KvClient client = client();
+                KvClient notRenewed =
+                        client(new ClientTls(Optional.of(trusted), Optional.of(oldCertificate), Optional.of(oldKey)))) {
+            await().atMost(TIMEOUT).until(() -> isServed(client) && isServed(notRenewed));
+            Watch watch = client.keys().watch("k", event -> seen.add(event.value()));
+            try (watch) {
+                ca.issue("app").writeTo(certificate, key);
+                ca.writeTo(trusted);
+                CompletableFuture<Void> closed = CompletableFuture.runAsync(
+                        () -> await().atMost(TIMEOUT).until(() -> !isServed(notRenewed)),
+                        task -> new Thread(task).start());
+
+                await().atMost(TIMEOUT)
+                        .pollInterval(Duration.ofMillis(5))
+                        .during(Duration.ofSeconds(1))
+                        .until(() -> {
+                            String value = String.valueOf(written.size());
+                            client.keys().put("k", value);
+                            written.add(value);
+                            return closed.isDone();
+                        });
+
+                closed.join();
+                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(seen).isEqualTo(written));
+            }
+        }
+    }
+
+    private static boolean isServed(KvClient client) {
+        try {
+            return client.keys().get("absent").isEmpty();
+        } catch (ClientException refused) {
+            return false;
         }
     }
 

@@ -3,6 +3,7 @@ package io.lockstep.node.base.tls;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -12,6 +13,9 @@ public final class HandshakeFailure {
     static final String NO_CERTIFICATE = "PEER_DID_NOT_RETURN_A_CERTIFICATE";
 
     private static final Pattern NATIVE_ERROR = Pattern.compile("OPENSSL_internal:((?:SSLV3|TLSV1)_ALERT_)?(\\w+)");
+
+    private static final Pattern CERTIFICATE_ALERT =
+            Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
 
     private HandshakeFailure() {}
 
@@ -34,6 +38,12 @@ public final class HandshakeFailure {
             return "it showed no certificate";
         }
         return inWords(message);
+    }
+
+    /** Returns the name of the alert with which the other side has refused this side's certificate, if it has. */
+    public static Optional<String> certificateAlert(Throwable failure) {
+        Matcher alert = CERTIFICATE_ALERT.matcher(reason(failure));
+        return alert.find() ? Optional.of(alert.group(1)) : Optional.empty();
     }
 
     /** Replaces an error code of BoringSSL by words, and returns other messages unchanged. An alert gets the JDK's wording. */

@@ -1,5 +1,7 @@
 package io.lockstep.node.base.tls;
 
+import io.lockstep.proto.pem.Certificates;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
@@ -10,18 +12,21 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import javax.net.ssl.X509TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The TLS contexts of one port, reloaded when its files change. A new connection triggers a check of the files, at most
- * once a second. If the changed files are unusable, the old certificates stay in use and one warning is logged. All
- * event loops of the port call this class, hence the lock.
+ * once a second, and so does {@link OpenTlsConnections}. If the changed files are unusable, the old certificates stay in use and one warning is logged.
+ * Its thread and all event loops of the port call this class, hence the lock.
  *
  * <p>A reload creates new contexts instead of replacing the keys in the old ones, because a context caches sessions, and
  * has the keys of their tickets. A client that resumes a session is not asked for its certificate again, so it would stay
@@ -32,12 +37,16 @@ public final class PortTlsContexts {
     public static final String ANY_HOST = "";
 
     private static final Logger LOG = LoggerFactory.getLogger(PortTlsContexts.class);
+    private static final String ANY_KEY = "UNKNOWN";
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final String port;
     private final TlsProviderChoice providers;
     private final LoadedPortTls.Setup setup;
+    private final boolean isOfMembers;
+    private final OpenTlsConnections connections;
     private LoadedPortTls loaded;
+    private long loadedNanos;
     private List<Object> seen;
     private long checkedNanos = System.nanoTime();
 
@@ -51,27 +60,31 @@ public final class PortTlsContexts {
     }
 
     /**
-     * Creates the TLS of the peer port. A connecting member's certificate must also be valid for a server ({@link
-     * PortTrustManager#requireServer}), unless members have a separate client certificate for connecting.
+     * Creates the TLS of the peer port. A connecting member's certificate must also be valid for a server,
+     * unless members have a separate client certificate for connecting.
      *
      * @throws IOException with a one-line message that says what is wrong with the files
      */
     public static PortTlsContexts ofMembers(MemberTls tls) throws IOException {
-        return new PortTlsContexts("peer port", tls, tls.outgoing().isEmpty(), ApplicationProtocolNames.HTTP_2);
+        return new PortTlsContexts("peer port", tls, true, ApplicationProtocolNames.HTTP_2);
     }
 
-    private PortTlsContexts(String port, MemberTls tls, boolean onlyServers, String... protocols) throws IOException {
+    private PortTlsContexts(String port, MemberTls tls, boolean isOfMembers, String... protocols) throws IOException {
         this.port = port;
+        this.isOfMembers = isOfMembers;
+        this.connections = new OpenTlsConnections(port, this::newestTrust);
         this.providers = new TlsProviderChoice(port, NativeTls.isUsable());
         ApplicationProtocolConfig alpn = new ApplicationProtocolConfig(
                 ApplicationProtocolConfig.Protocol.ALPN,
                 ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
                 ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                 protocols);
+        boolean onlyServers = isOfMembers && tls.outgoing().isEmpty();
         this.setup = new LoadedPortTls.Setup(tls, onlyServers, alpn, providers::onCertificate);
         this.seen = look();
         try {
             this.loaded = load();
+            this.loadedNanos = System.nanoTime();
         } catch (IOException e) {
             throw new IOException("the certificates of the " + port + " can't be used: " + e.getMessage(), e);
         }
@@ -79,7 +92,7 @@ public final class PortTlsContexts {
 
     /**
      * Returns the context for connections from this host. It demands a client certificate if the port has trusted CAs.
-     * Pass each connection to {@link #watch}.
+     * Pass each connection to {@link #watch} and to {@link #closeWhenUntrusted}.
      */
     public SslContext server(String host) {
         return new ReloadingSslContext(this, false, () -> providers.forHost(host, System.nanoTime()));
@@ -92,6 +105,65 @@ public final class PortTlsContexts {
                 providers.onFailure(host, done.cause(), System.nanoTime());
             }
         });
+    }
+
+    /**
+     * Closes a client's connection once a new one with its certificate would be refused. A connection between members is
+     * closed only if the certificate is revoked, so that a late renewal does not stop a running cluster.
+     *
+     * @param beganNanos a time before the handler was created
+     */
+    public void closeWhenUntrusted(Channel channel, SslHandler handshake, long beganNanos) {
+        MemberTls tls = setup.tls();
+        if (tls.files().authorities().isPresent()
+                && (!isOfMembers || tls.rules().revocations().isPresent())) {
+            handshake.handshakeFuture().addListener(done -> {
+                if (done.isSuccess()) {
+                    connections.add(channel, handshake, beganNanos);
+                }
+            });
+        }
+    }
+
+    private synchronized AcceptedChain.Trust newestTrust() {
+        reloadIfChanged();
+        X509TrustManager trust = loaded.incomingTrust().orElseThrow();
+        return isOfMembers
+                ? new AcceptedChain.Trust(loadedNanos, List.of(), loaded::requireNotRevoked)
+                : new AcceptedChain.Trust(
+                        loadedNanos, loaded.authorities(), chain -> trust.checkClientTrusted(chain, ANY_KEY));
+    }
+
+    /**
+     * Says what may be wrong with this member's certificate, after another member has refused it. TLS does not pass on the
+     * cause, but members usually have the same CAs and rules.
+     *
+     * @param isOutgoing whether this member has opened the connection
+     */
+    public String explainRefusal(boolean isOutgoing) {
+        MemberTls tls = setup.tls();
+        Path file =
+                tls.outgoing().filter(shown -> isOutgoing).orElse(tls.files()).certificate();
+        try {
+            X509Certificate[] chain = Certificates.read(file).toArray(X509Certificate[]::new);
+            Optional<X509TrustManager> trust = currentTrustManager();
+            if (trust.isPresent() && isOutgoing) {
+                trust.get().checkClientTrusted(chain, ANY_KEY);
+            } else if (trust.isPresent()) {
+                trust.get().checkServerTrusted(chain, ANY_KEY);
+            }
+            return "check that it trusts the issuer " + chain[0].getIssuerX500Principal()
+                    + (isOutgoing
+                            ? ""
+                            : ", and that this member's peer URL has one of the hosts " + CertificateHosts.of(chain[0]))
+                    + ". Its own log has the cause";
+        } catch (IOException | CertificateException e) {
+            return HandshakeFailure.reason(e);
+        }
+    }
+
+    private synchronized Optional<X509TrustManager> currentTrustManager() {
+        return loaded.incomingTrust();
     }
 
     /**
@@ -133,6 +205,7 @@ public final class PortTlsContexts {
         try {
             LoadedPortTls previous = loaded;
             loaded = load();
+            loadedNanos = System.nanoTime();
             previous.release();
             LOG.info(
                     "{}: new connections get the changed certificates of {}",

@@ -102,6 +102,7 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
         try {
             SslHandler ssl = tls.server(host).newHandler(ctx.alloc());
             tls.watch(ssl, host);
+            tls.closeWhenUntrusted(ctx.channel(), ssl, nowNanos);
             incomplete.install(ctx.channel(), ssl);
             ssl.setHandshakeTimeoutMillis(handshakes.timeoutMillis());
             Object client = ctx.channel().remoteAddress();
