@@ -60,7 +60,8 @@ record PortFlags(SettingFlags flags) {
                         flags.given(Settings.PEER_CRL_FILE),
                         all(Settings.PEER_CERT_ALLOWED_CN),
                         all(Settings.PEER_CERT_ALLOWED_HOSTNAME)),
-                peerOutgoing());
+                peerOutgoing(),
+                !flags.value(Settings.PEER_SKIP_CLIENT_SAN_VERIFICATION));
     }
 
     private Optional<TlsFiles> peerOutgoing() {

@@ -89,7 +89,6 @@ public final class SettingSources implements IDefaultValueProvider {
                 .ifPresent(path -> sources.takeFile(Settings.CONFIG_FILE.parse(path)));
         sources.takeEtcds(variables);
         sources.warnOfValuesNextToFile();
-        sources.warnOfUncheckedPeerAddresses();
         sources.applyTreatments();
         sources.adaptValues();
         sources.handOver(flags);
@@ -131,26 +130,6 @@ public final class SettingSources implements IDefaultValueProvider {
             warnings.add(
                     "IN EFFECT, although etcd ignores them next to a configuration file: " + String.join(", ", others));
         }
-    }
-
-    /** etcd admits a peer only from an address that its certificate names. */
-    private void warnOfUncheckedPeerAddresses() {
-        RawSetting skip = given.get("peer-skip-client-san-verification");
-        if (inPlaceOfEtcd
-                && isGiven(Settings.PEER_TRUSTED_CA_FILE)
-                && !isGiven(Settings.PEER_CERT_ALLOWED_CN)
-                && !isGiven(Settings.PEER_CERT_ALLOWED_HOSTNAME)
-                && (skip == null || !ValueKind.isTrue(skip.value()))) {
-            warnings.add("unlike etcd, this member does not compare a peer's address with its certificate, so any"
-                    + " server with a certificate from --peer-trusted-ca-file is treated as a member; if that CA also"
-                    + " signs for other servers, name the members with --peer-cert-allowed-hostname or"
-                    + " --peer-cert-allowed-cn");
-        }
-    }
-
-    private boolean isGiven(Setting<?> setting) {
-        RawSetting value = given.get(setting.name());
-        return value != null && !value.value().isBlank();
     }
 
     /** Adapts values so that a configuration that starts etcd also starts a node. */

@@ -422,6 +422,13 @@ public final class Settings {
     static final Setting<List<String>> PEER_CERT_ALLOWED_HOSTNAME = addList(
             "peer-cert-allowed-hostname", "HOST", "A member's certificate must be valid for one of these hosts.");
 
+    static final Setting<Boolean> PEER_SKIP_CLIENT_SAN_VERIFICATION = add(
+            "peer-skip-client-san-verification",
+            ValueKind.yesOrNo(),
+            "false",
+            "Accepts members that connect from an address that their certificate does not name, as they do through"
+                    + " a proxy or NAT.");
+
     static final Setting<Long> SELF_SIGNED_CERT_VALIDITY = add(
             "self-signed-cert-validity",
             ValueKind.number("years", 0, 1_000),

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param selfSignedValidity how long a generated certificate is valid
  * @param peerOutgoing the certificate that this member presents when it connects to another; if empty, that of its peer
  *     port
+ * @param checksPeerAddresses whether a member must connect from an address that its certificate names
  */
 public record TlsOptions(
         boolean tls12,
@@ -22,7 +23,8 @@ public record TlsOptions(
         Duration selfSignedValidity,
         OfPort client,
         OfPort peer,
-        Optional<TlsFiles> peerOutgoing) {
+        Optional<TlsFiles> peerOutgoing,
+        boolean checksPeerAddresses) {
     static final Duration YEAR = Duration.ofDays(365);
 
     public static final TlsOptions DEFAULT =
@@ -57,6 +59,18 @@ public record TlsOptions(
                         + ": without it, nobody is asked for a certificate");
             }
         }
+    }
+
+    /** Creates options with which a member must connect from an address that its certificate names. */
+    public TlsOptions(
+            boolean tls12,
+            boolean tls13,
+            List<String> cipherSuites,
+            Duration selfSignedValidity,
+            OfPort client,
+            OfPort peer,
+            Optional<TlsFiles> peerOutgoing) {
+        this(tls12, tls13, cipherSuites, selfSignedValidity, client, peer, peerOutgoing, true);
     }
 
     public TlsOptions {

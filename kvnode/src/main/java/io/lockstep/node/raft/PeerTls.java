@@ -11,8 +11,13 @@ import java.util.Optional;
  *
  * @param optional whether incoming and outgoing connections without TLS are allowed too. This is used while the members
  *     switch to TLS
+ * @param checksAddresses whether a member must connect from an address that its certificate names
  */
-public record PeerTls(MemberTls member, boolean optional) {
+public record PeerTls(MemberTls member, boolean optional, boolean checksAddresses) {
+    public PeerTls(MemberTls member, boolean optional) {
+        this(member, optional, true);
+    }
+
     /**
      * Mutual TLS: this member presents its certificate, and requires one from each peer.
      *
@@ -28,6 +33,10 @@ public record PeerTls(MemberTls member, boolean optional) {
     }
 
     public PeerTls withOptional(boolean isOptional) {
-        return new PeerTls(member, isOptional);
+        return new PeerTls(member, isOptional, checksAddresses);
+    }
+
+    public PeerTls withAddressCheck(boolean isChecked) {
+        return new PeerTls(member, optional, isChecked);
     }
 }

@@ -128,6 +128,11 @@ public final class EventLoops implements AutoCloseable {
         }
     }
 
+    /** Returns an unconnected TCP socket of the kind that these loops serve. */
+    public Channel newSocket() {
+        return epoll ? new EpollSocketChannel() : new NioSocketChannel();
+    }
+
     /** Returns a builder for a plain TCP connection on these loops. */
     public Bootstrap bootstrap() {
         return new Bootstrap().group(group).channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class);

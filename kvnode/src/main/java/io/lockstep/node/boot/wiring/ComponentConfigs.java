@@ -87,7 +87,8 @@ final class ComponentConfigs {
                         new ListenAddresses(config).peerPort(),
                         new NodeTls(config)
                                 .peer()
-                                .map(tls -> tls.withOptional(PeerTlsMigrationCheck.isUnderWay(config))),
+                                .map(tls -> tls.withOptional(PeerTlsMigrationCheck.isUnderWay(config))
+                                        .withAddressCheck(config.ports().tls().checksPeerAddresses())),
                         linkFaults,
                         identity.advertised(config),
                         alternatives(config)),

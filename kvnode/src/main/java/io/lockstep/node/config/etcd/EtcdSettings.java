@@ -35,7 +35,7 @@ public final class EtcdSettings {
             compact-hash-check-enabled debug discovery-insecure-skip-tls-verify discovery-insecure-transport
             enable-distributed-tracing enable-lease-checkpoint enable-lease-checkpoint-persist
             enable-log-rotation enable-pprof enable-v2 force initial-corrupt-check initial-election-tick-advance
-            memory-mlock next-cluster-version-compatible peer-skip-client-san-verification pre-vote
+            memory-mlock next-cluster-version-compatible pre-vote
             snapshot socket-reuse-address socket-reuse-port stop-grpc-service-on-defrag strict-reconfig-check
             txn-mode-write-with-shared-buffer unsafe-no-fsync v vv"""));
 
@@ -116,9 +116,8 @@ public final class EtcdSettings {
                 "client-cert-file client-key-file",
                 "A node never connects to its own client port, so it needs no client certificate for that port");
         ignore(
-                "skip-client-san-verification peer-skip-client-san-verification",
-                "Lockstep never checks the address of a connecting client or peer against its certificate, so there"
-                        + " is no check to skip");
+                "skip-client-san-verification",
+                "Lockstep does not compare the address of a client with its certificate, so there is no check to skip");
         ignore(
                 """
                 logger log-outputs log-output log-package-levels debug enable-log-rotation log-rotation-config-json""",

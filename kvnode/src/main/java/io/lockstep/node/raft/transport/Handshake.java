@@ -7,6 +7,7 @@ import io.lockstep.node.raft.PeerRoute;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.HelloReply;
+import io.lockstep.proto.peer.JoinRequest;
 import io.lockstep.proto.peer.Lane;
 import io.lockstep.proto.peer.Testimony;
 import java.util.ArrayList;
@@ -122,11 +123,28 @@ final class Handshake {
      * new address.
      */
     static List<PeerAddress> advertisedIn(Hello hello) {
+        return parse(hello.getAdvertisedList(), hello.getFromIncarnation());
+    }
+
+    /** Returns the hosts at which the sender claims to be. Older releases give only their first address. */
+    static List<String> hostsIn(Hello hello) {
+        return hosts(hello.getAdvertisedCount() > 0 ? hello.getAdvertisedList() : List.of(hello.getFromAddress()));
+    }
+
+    static List<String> hostsIn(JoinRequest request) {
+        return hosts(List.of(request.getPeerUrl().replaceFirst("^https?://", "")));
+    }
+
+    private static List<String> hosts(List<String> addresses) {
+        return parse(addresses, 0).stream().map(PeerAddress::host).toList();
+    }
+
+    private static List<PeerAddress> parse(List<String> addresses, int incarnation) {
         List<PeerAddress> valid = new ArrayList<>();
-        for (String address : Iterables.limit(hello.getAdvertisedList(), PeerRoute.MAX_ADDRESSES)) {
+        for (String address : Iterables.limit(addresses, PeerRoute.MAX_ADDRESSES)) {
             try {
                 if (HOST_PORT.matcher(address).matches()) {
-                    valid.add(PeerAddress.parse(address, hello.getFromIncarnation()));
+                    valid.add(PeerAddress.parse(address, incarnation));
                 }
             } catch (IllegalArgumentException unreachable) {
                 // The member is still reached at its listed addresses.

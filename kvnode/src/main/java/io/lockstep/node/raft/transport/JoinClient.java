@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.lockstep.node.base.tls.HandshakeFailure;
 import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerTls;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a join request to one member of a running cluster, asking the cluster to accept this node. The call blocks. */
@@ -51,10 +53,14 @@ public final class JoinClient {
                             .build());
         } catch (StatusRuntimeException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            return isOtherServer(e.getStatus(), cause) ? otherServer(member) : noAnswer(member, cause.getMessage());
+            return isOtherServer(e.getStatus(), cause) ? otherServer(member) : noAnswer(member, describe(cause));
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private static @Nullable String describe(Throwable cause) {
+        return cause instanceof SSLException ? HandshakeFailure.reason(cause) : cause.getMessage();
     }
 
     /** etcd 3.5 does not know the service. The peer port of etcd 3.7 answers in HTTP/1, which Netty shows in hex. */

@@ -57,6 +57,11 @@ final class JoinHandler {
         });
     }
 
+    /** Refuses a request for a reason that may pass, so that the node asks again. */
+    static void postpone(StreamObserver<JoinReply> answer, String why) {
+        finish(answer, later(why));
+    }
+
     private static JoinReply later(String why) {
         return JoinReply.newBuilder().setRefusal(why).setTryAgain(true).build();
     }

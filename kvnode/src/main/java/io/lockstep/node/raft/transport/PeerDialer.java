@@ -9,15 +9,23 @@ import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.proto.host.GrpcChannelBuilders;
+import io.netty.channel.Channel;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates the gRPC channels to other members. The channels use this member's TLS certificates, if it has any. */
-record PeerDialer(RaftConfig config, @Nullable PortTlsContexts tls) {
+record PeerDialer(RaftConfig config, @Nullable PortTlsContexts tls, PeerTlsFailureLog failures) {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerDialer.class);
+
     static PeerDialer of(RaftConfig config) throws RaftStartException {
         PeerTls files = config.port().tls().orElse(null);
         try {
-            return new PeerDialer(config, files == null ? null : PortTlsContexts.ofMembers(files.member()));
+            return new PeerDialer(
+                    config,
+                    files == null ? null : PortTlsContexts.ofMembers(files.member()),
+                    new PeerTlsFailureLog(LOG::warn));
         } catch (IOException e) {
             throw new RaftStartException(String.valueOf(e.getMessage()), e);
         }
@@ -29,13 +37,21 @@ record PeerDialer(RaftConfig config, @Nullable PortTlsContexts tls) {
 
     private ManagedChannel newChannel(PeerAddress peer, EventLoops on, boolean plain, RoundTripMonitor monitor) {
         NettyChannelBuilder builder = GrpcChannelBuilders.to(peer.host(), peer.port(), NettyChannelBuilder::forAddress);
-        if (tls == null || plain) {
+        PortTlsContexts contexts = plain ? null : tls;
+        if (contexts == null) {
             builder.usePlaintext();
         } else {
-            builder.sslContext(tls.client());
+            builder.sslContext(contexts.client());
         }
         on.configure(builder, (int) config.deadPeerTimeout().toMillis());
-        monitor.attachTo(builder);
+        builder.channelFactory(() -> {
+            Channel socket = on.newSocket();
+            monitor.attachTo(socket);
+            if (contexts != null) {
+                socket.pipeline().addFirst(new OutgoingTlsObserver(contexts, failures, peer));
+            }
+            return socket;
+        });
         return builder.directExecutor()
                 .maxInboundMessageSize(config.maxFrameBytes())
                 .flowControlWindow(PeerTransport.WINDOW_BYTES)

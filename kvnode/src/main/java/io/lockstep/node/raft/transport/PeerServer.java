@@ -10,13 +10,16 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.lockstep.node.base.loops.EventLoops;
+import io.lockstep.node.base.tls.MemberTls;
 import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
+import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
+import io.lockstep.node.raft.transport.PeerAddressCheck.Refusal;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
@@ -34,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +51,7 @@ final class PeerServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
     private static final long HANDSHAKE_SECONDS = 5;
     private static final int MAX_REMEMBERED_REFUSALS = 1_000;
+    private static final String LATE_DNS = "DNS may be late. If this lasts, ";
     private static final Status NEEDS_TLS = Status.UNAUTHENTICATED.withDescription("this peer port needs TLS");
 
     /** Receives the requests, on an event loop. Must not block and must not throw. */
@@ -73,6 +78,12 @@ final class PeerServer implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final List<Server> servers = new ArrayList<>();
     private final LinkFaultInjector linkFaults;
+    private final EventLoops loops;
+    private final boolean checksAddresses;
+    private final PeerAddressCheck addressCheck =
+            new PeerAddressCheck(PeerAddressCheck.Dns.SYSTEM, PeerAddressCheck.DNS_DELAY);
+    private final PeerTlsFailureLog tlsFailures = new PeerTlsFailureLog(LOG::warn);
+    private @Nullable Thread ownAddressWarning;
     /** The refusals logged so far, so that a retry does not log the same line again. Written by event loops. */
     private final Set<String> loggedRefusals = ConcurrentHashMap.newKeySet();
 
@@ -92,6 +103,13 @@ final class PeerServer implements AutoCloseable {
         this.requests = requests;
         this.timer = timer;
         this.linkFaults = config.port().linkFaults();
+        this.loops = loops;
+        Optional<MemberTls> checked = config.port()
+                .tls()
+                .filter(PeerTls::checksAddresses)
+                .map(PeerTls::member)
+                .filter(member -> member.files().authorities().isPresent());
+        this.checksAddresses = checked.isPresent();
         try {
             for (RaftConfig.Listener listener : config.port().listeners()) {
                 NettyServerBuilder builder = builder(config, listener, tls);
@@ -102,17 +120,17 @@ final class PeerServer implements AutoCloseable {
             close();
             throw e;
         }
+        if (checked.isPresent()) {
+            ownAddressWarning =
+                    new OwnAddressWarning(config, addressCheck, PeerAddressCheck.Dns.SYSTEM).start(checked.get());
+        }
     }
 
     /** @param demandsTls whether only a member that {@linkplain PeerAllowlist#awaitsTls awaits TLS} may do without */
     private Server start(NettyServerBuilder builder, RaftConfig config, boolean demandsTls) throws IOException {
-        ServerCallHandler<JoinRequest, JoinReply> join = ServerCalls.asyncUnaryCall(joins::answer);
         return builder.addService(ServerServiceDefinition.builder(PeerGrpc.SERVICE_NAME)
-                        .addMethod(FrameCodec.SERVE, (call, headers) -> open(call, demandsTls && isPlain(call)))
-                        .addMethod(
-                                PeerGrpc.getJoinMethod(),
-                                (call, headers) ->
-                                        demandsTls && isPlain(call) ? refuse(call) : join.startCall(call, headers))
+                        .addMethod(FrameCodec.SERVE, (call, headers) -> open(call, demandsTls))
+                        .addMethod(PeerGrpc.getJoinMethod(), (call, headers) -> join(call, headers, demandsTls))
                         .build())
                 .addStreamTracerFactory(new InboundMeter.ServerTracers())
                 .directExecutor()
@@ -122,6 +140,44 @@ final class PeerServer implements AutoCloseable {
                 .keepAliveTimeout(10, TimeUnit.SECONDS)
                 .build()
                 .start();
+    }
+
+    /**
+     * A request without a peer URL only asks whether the cluster runs, so it is allowed from any address. If it were
+     * refused, a node whose DNS record is late could take the cluster for dead, and start a second one.
+     */
+    private ServerCall.Listener<JoinRequest> join(
+            ServerCall<JoinRequest, JoinReply> call, Metadata headers, boolean demandsTls) {
+        if (demandsTls && isPlain(call)) {
+            return refuse(call);
+        }
+        ServerCallHandler<JoinRequest, JoinReply> handler =
+                ServerCalls.asyncUnaryCall((request, response) -> checkAddress(
+                        call, demandsTls && !request.getPeerUrl().isEmpty(), Handshake.hostsIn(request), refusal -> {
+                            if (refusal.isPresent()) {
+                                logRefusal("a request to join", refusal.get());
+                                JoinHandler.postpone(response, refusal.get().reason());
+                            } else {
+                                joins.answer(request, response);
+                            }
+                        }));
+        return handler.startCall(call, headers);
+    }
+
+    /**
+     * Passes the reason for refusing the caller's address, if there is one, to the call's event loop.
+     *
+     * @param needsCertificate false if the caller would also be accepted without TLS
+     */
+    private void checkAddress(
+            ServerCall<?, ?> call, boolean needsCertificate, List<String> hosts, Consumer<Optional<Refusal>> then) {
+        if (checksAddresses && needsCertificate) {
+            addressCheck
+                    .refusal(call.getAttributes(), hosts)
+                    .thenAcceptAsync(then, Objects.requireNonNull(loops.current()));
+        } else {
+            then.accept(Optional.empty());
+        }
     }
 
     private static boolean isPlain(ServerCall<?, ?> call) {
@@ -139,14 +195,14 @@ final class PeerServer implements AutoCloseable {
                 ? NettyServerBuilder.forAddress(
                         listener.address(),
                         PeerTlsNegotiator.credentials(
-                                Objects.requireNonNull(tls), () -> isOptional || allowlist.anyAwaitsTls()))
+                                Objects.requireNonNull(tls), tlsFailures, () -> isOptional || allowlist.anyAwaitsTls()))
                 : NettyServerBuilder.forAddress(listener.address());
     }
 
-    private ServerCall.Listener<Inbound> open(ServerCall<Inbound, byte[]> call, boolean lacksTls) {
+    private ServerCall.Listener<Inbound> open(ServerCall<Inbound, byte[]> call, boolean demandsTls) {
         call.sendHeaders(new Metadata());
         call.request(1);
-        StreamListener stream = new StreamListener(call, lacksTls);
+        StreamListener stream = new StreamListener(call, demandsTls);
         try {
             timer.schedule(stream::endIfSilent, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         } catch (RejectedExecutionException stopping) {
@@ -208,19 +264,35 @@ final class PeerServer implements AutoCloseable {
 
     /** A removed member is refused as a matter of routine: that is how it learns of its removal. */
     private void logRefusal(Hello hello, String refusal) {
-        String line = "refused a stream of member " + Long.toHexString(hello.getFromMember()) + ": " + refusal;
+        String line = "refused " + streamOf(hello) + ": " + refusal;
+        logOnce(handshake.isFromRemovedMember(hello) ? LOG::info : LOG::error, line);
+    }
+
+    private void logRefusal(String what, Refusal refusal) {
+        if (refusal.mayBeLateDns()) {
+            logOnce(LOG::info, "postponed " + what + ": " + LATE_DNS + refusal.reason());
+        } else {
+            logOnce(LOG::error, "refused " + what + ": " + refusal.reason());
+        }
+    }
+
+    private static String streamOf(Hello hello) {
+        return "a stream of member " + Long.toHexString(hello.getFromMember());
+    }
+
+    private void logOnce(Consumer<String> log, String line) {
         if (loggedRefusals.size() < MAX_REMEMBERED_REFUSALS && loggedRefusals.add(line)) {
-            if (handshake.isFromRemovedMember(hello)) {
-                LOG.info("{}", line);
-            } else {
-                LOG.error("{}", line);
-            }
+            log.accept(line);
         }
     }
 
     @Override
     public void close() {
+        if (ownAddressWarning != null) {
+            ownAddressWarning.interrupt();
+        }
         servers.forEach(Server::shutdownNow);
+        addressCheck.close();
         try {
             for (Server server : servers) {
                 server.awaitTermination(3, TimeUnit.SECONDS);
@@ -232,7 +304,7 @@ final class PeerServer implements AutoCloseable {
 
     private final class StreamListener extends ServerCall.Listener<Inbound> {
         private final ServerCall<Inbound, byte[]> call;
-        private final boolean lacksTls;
+        private final boolean demandsTls;
         private final InboundMeter meter = InboundMeter.ofCurrentCall();
         /**
          * The accepted stream; null until the handshake is accepted. Written by the stream's event loop, read by the
@@ -242,9 +314,9 @@ final class PeerServer implements AutoCloseable {
 
         private boolean over;
 
-        StreamListener(ServerCall<Inbound, byte[]> call, boolean lacksTls) {
+        StreamListener(ServerCall<Inbound, byte[]> call, boolean demandsTls) {
             this.call = call;
-            this.lacksTls = lacksTls;
+            this.demandsTls = demandsTls;
         }
 
         private void end(Status how) {
@@ -260,11 +332,9 @@ final class PeerServer implements AutoCloseable {
                     open.metrics().received(frame.message().getSerializedSize());
                     requests.request(open, frame);
                 }
+                call.request(1);
             } else if (!over) {
                 greet(frame);
-            }
-            if (!over) {
-                call.request(1);
             }
         }
 
@@ -274,13 +344,37 @@ final class PeerServer implements AutoCloseable {
                 return;
             }
             if (!linkFaults.isOpen(hello.getFromMember())) {
-                return; // a simulated partition drops the handshake
+                call.request(1); // a simulated partition drops the handshake
+                return;
             }
-            if (lacksTls && !allowlist.awaitsTls(hello.getFromMember())) {
+            boolean needsTls = demandsTls && !allowlist.awaitsTls(hello.getFromMember());
+            if (needsTls && isPlain(call)) {
                 end(NEEDS_TLS);
                 return;
             }
-            String refusal = handshake.refusal(hello);
+            checkAddress(call, needsTls, Handshake.hostsIn(hello), wrongAddress -> {
+                if (wrongAddress.isPresent()) {
+                    refuseAddress(hello, wrongAddress.get());
+                } else if (!over) {
+                    respond(hello, handshake.refusal(hello));
+                }
+            });
+        }
+
+        /** Late DNS is routine, so it must not look like a refusal, after which 0.8.0 waits for up to 40 s. */
+        private void refuseAddress(Hello hello, Refusal refusal) {
+            logRefusal(streamOf(hello), refusal);
+            if (over) {
+                return; // DNS was slower than the handshake's timeout
+            }
+            if (refusal.mayBeLateDns()) {
+                end(Status.UNAVAILABLE.withDescription(LATE_DNS + refusal.reason()));
+            } else {
+                respond(hello, refusal.reason());
+            }
+        }
+
+        private void respond(Hello hello, @Nullable String refusal) {
             if (Handshake.NOT_YET.equals(refusal)) {
                 end(Status.UNAVAILABLE.withDescription(refusal));
             } else if (refusal == null) {
@@ -295,6 +389,7 @@ final class PeerServer implements AutoCloseable {
                 stream = accepted;
                 acceptedStreams.put(accepted, meter);
                 dropIfRemoved(accepted); // the timer missed this stream if its member was just removed
+                call.request(1);
             } else {
                 logRefusal(hello, refusal);
                 call.sendMessage(FrameCodec.encode(0, handshake.refuse(hello, refusal)));
@@ -332,6 +427,7 @@ final class PeerServer implements AutoCloseable {
         }
 
         private void forget() {
+            over = true;
             InboundStream open = stream;
             if (open != null && acceptedStreams.remove(open) != null && !hasStreamOf(open.from())) {
                 requests.disconnected(open.from());

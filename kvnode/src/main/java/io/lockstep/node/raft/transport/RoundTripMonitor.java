@@ -1,6 +1,6 @@
 package io.lockstep.node.raft.transport;
 
-import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -33,17 +33,12 @@ final class RoundTripMonitor {
         }
     }
 
-    /** Monitors the newest socket of the builder's channel. */
-    void attachTo(NettyChannelBuilder builder) {
-        if (IS_NEEDED) {
-            builder.channelFactory(this::newSocket);
+    /** Monitors this socket from now on. */
+    synchronized void attachTo(Channel newest) {
+        if (IS_NEEDED && newest instanceof EpollSocketChannel measurable) {
+            rule.onNewConnection();
+            socket = measurable;
         }
-    }
-
-    private synchronized EpollSocketChannel newSocket() {
-        rule.onNewConnection();
-        socket = new EpollSocketChannel();
-        return socket;
     }
 
     /** Takes a measurement, and returns whether to replace the connection now. */

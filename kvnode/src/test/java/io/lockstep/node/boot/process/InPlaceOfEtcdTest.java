@@ -161,7 +161,7 @@ class InPlaceOfEtcdTest {
                 --initial-advertise-peer-urls=https://127.0.0.1:2380 --initial-cluster=control=https://127.0.0.1:2380
                 --listen-peer-urls=https://127.0.0.1:2380 --listen-metrics-urls=http://127.0.0.1:2381
                 --watch-progress-notify-interval=5s""" + " " + TLS_FLAGS));
-        assertThat(warnings).singleElement().asString().contains("does not compare a peer's address");
+        assertThat(warnings).isEmpty();
         assertThat(http("http://127.0.0.1:2381/livez", "")).contains("ok");
         assertThat(http("http://127.0.0.1:2381/readyz", "")).contains("ok");
     }
@@ -175,7 +175,7 @@ class InPlaceOfEtcdTest {
                 --initial-advertise-peer-urls=https://127.0.0.1:2380 --initial-cluster=talos-1=https://127.0.0.1:2380
                 --initial-cluster-state=new --watch-progress-notify-interval=5s
                 --feature-gates=InitialCorruptCheck=true --feature-gates=CompactHashCheck=true""" + " " + TLS_FLAGS));
-        assertThat(warnings).singleElement().asString().contains("does not compare a peer's address");
+        assertThat(warnings).isEmpty();
     }
 
     @Test
@@ -345,8 +345,13 @@ class InPlaceOfEtcdTest {
     }
 
     @Test
-    void peersThatAreNamed_causeNoWarningAboutTheirAddresses() {
-        config("", "--listen-client-urls=https://127.0.0.1:2379 --peer-cert-allowed-cn=member " + TLS_FLAGS);
+    void addressesOfPeers_areChecked_unlessEitherFlagOfEtcdSkipsThat() {
+        String flags = "--listen-client-urls=https://127.0.0.1:2379 " + TLS_FLAGS;
+        assertThat(config("", flags).ports().tls().checksPeerAddresses()).isTrue();
+        for (String prefix : List.of("--", "--experimental-")) {
+            NodeConfig skipping = config("", prefix + "peer-skip-client-san-verification " + flags);
+            assertThat(skipping.ports().tls().checksPeerAddresses()).isFalse();
+        }
         assertThat(warnings).isEmpty();
     }
 

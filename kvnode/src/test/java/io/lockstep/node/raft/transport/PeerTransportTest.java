@@ -488,10 +488,15 @@ class PeerTransportTest {
 
     @Test
     @Tag("tls")
-    void tls_certificateForAnotherHost_isNotConnectedTo() throws Exception {
+    void tls_certificateForAnotherHost_mayConnectIfAddressesAreNotChecked_butIsNotConnectedTo() throws Exception {
         TestCa ca = new TestCa("ca");
-        PeerTransport here = start(one, 7, List.of(one, two), certificates("one", ca, "127.0.0.1"));
-        PeerTransport there = start(two, 7, List.of(one, two), certificates("two", ca, "elsewhere.example"));
+        PeerTransport here = start(
+                one, 7, List.of(one, two), certificates("one", ca, "127.0.0.1").withAddressCheck(false));
+        PeerTransport there = start(
+                two,
+                7,
+                List.of(one, two),
+                certificates("two", ca, "elsewhere.example").withAddressCheck(false));
 
         await().atMost(TIMEOUT).until(() -> there.isUsable(1));
         await().atMost(TIMEOUT)
