@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The TLS contexts of one port, reloaded when its files change. A new connection triggers a check of the files, at most
- * once a second, and so does {@link OpenTlsConnections}. If the changed files are unusable, the old certificates stay in use and one warning is logged.
- * Its thread and all event loops of the port call this class, hence the lock.
+ * once a second, and so does {@link OpenTlsConnections}. If the changed files are unusable, the old certificates stay in
+ * use and one warning is logged. The thread of that class and all event loops of the port call this one, hence the lock.
  *
  * <p>A reload creates new contexts instead of replacing the keys in the old ones, because a context caches sessions, and
  * has the keys of their tickets. A client that resumes a session is not asked for its certificate again, so it would stay

@@ -48,11 +48,13 @@ final class PeerAddressCheck implements AutoCloseable {
     /** The names of a certificate are looked up at the same time, so that one that hangs does not delay a match. */
     private static final int THREADS = 8;
 
+    private static final long IDLE_THREAD_SECONDS = 10;
+
     /** A lookup that does not fit counts as failed, and the caller tries again. */
     private static final int MAX_QUEUED_LOOKUPS = 1_024;
 
     /** A caller that has timed out while DNS was slow finds the match at its next attempt. */
-    private static final long MATCH_SECONDS = 10;
+    private static final Duration MATCH_LIFETIME = Duration.ofSeconds(10);
 
     private static final int MAX_CALLERS = 256;
 
@@ -93,12 +95,12 @@ final class PeerAddressCheck implements AutoCloseable {
 
     /** Failures are not cached, because the DNS record of a new pod may appear at any moment. */
     private final Cache<Caller, Boolean> matches = CacheBuilder.newBuilder()
-            .expireAfterWrite(MATCH_SECONDS, TimeUnit.SECONDS)
+            .expireAfterWrite(MATCH_LIFETIME)
             .maximumSize(MAX_CALLERS)
             .build();
 
     private final Cache<Caller, Long> firstRefusedNanos = CacheBuilder.newBuilder()
-            .expireAfterAccess(DNS_DELAY.toSeconds(), TimeUnit.SECONDS)
+            .expireAfterAccess(DNS_DELAY)
             .maximumSize(MAX_CALLERS)
             .build();
 
@@ -108,7 +110,7 @@ final class PeerAddressCheck implements AutoCloseable {
         this.lookups = new ThreadPoolExecutor(
                 THREADS,
                 THREADS,
-                MATCH_SECONDS,
+                IDLE_THREAD_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(MAX_QUEUED_LOOKUPS),
                 new DaemonThreads("peer-dns-"));
