@@ -148,6 +148,14 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: this standby takes over no changes of the other site"
           description: "\"kv site status\" says why. What the other site writes now would be lost with it."
+      # Each member of a standby compares itself with the source. For a shared prefix, the leaders compare the sites.
+      - alert: LockstepSiteLessProtected
+        expr: max by (job) (lockstep_site_less_protected{job=~"lockstep(-.+)?"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: keys that one site protects are open at another"
+          description: "A site lacks the authentication or the client certificates of a site whose keys it holds. \"kv site status\" says what to do."
       - alert: LockstepSiteCut
         expr: lockstep_site_connected{job=~"lockstep(-.+)?"} == 0
         for: 5m

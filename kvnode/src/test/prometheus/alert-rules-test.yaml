@@ -169,6 +169,20 @@ tests:
             exp_annotations:
               summary: "n1: the certificate of the peer port ends in 1d 2h 16m 40s"
               description: "Replace the files; the node takes them without a restart."
+  - name: a standby with one open member, and one whose users arrive a moment late
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_site_less_protected{job="lockstep-b",instance="n1"}', values: "0x20"}
+      - {series: 'lockstep_site_less_protected{job="lockstep-b",instance="n2"}', values: "1x20"}
+      - {series: 'lockstep_site_less_protected{job="lockstep-c",instance="n1"}', values: "0x8 1 1 0x10"}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: LockstepSiteLessProtected
+        exp_alerts:
+          - exp_labels: {severity: critical, job: lockstep-b}
+            exp_annotations:
+              summary: "lockstep-b: keys that one site protects are open at another"
+              description: "A site lacks the authentication or the client certificates of a site whose keys it holds. \"kv site status\" says what to do."
   - name: shared prefixes
     interval: 1m
     input_series:

@@ -390,9 +390,13 @@ final class LocalClusterTest {
                 new KvRun(Map.of("LOCKSTEP_SITE_USER", "root", "LOCKSTEP_SITE_PASSWORD_FILE", "password"), folder);
         assertDone(advised.run("down", "--site", "b"));
         assertDone(advised.run("up", "--site", "b", "--wait", "120s"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> kv.run("get", "greeting", "--site", "b", "--consistency", "stale", "--user", "root:secret")
+                        .out()
+                        .equals("greeting\nhello\n"));
         assertThat(kv.run("get", "greeting", "--site", "b", "--consistency", "stale")
                         .out())
-                .isEqualTo("greeting\nhello\n");
+                .isEmpty();
     }
 
     private void dialIsTurned() {

@@ -312,8 +312,8 @@ final class SiteFailoverCommandsTest {
         Machine a = site("10.0.0");
         put(a, "k");
         Machine b = standby("10.1.0", a, asRoot());
-        enableAuth(a);
         enableAuth(b);
+        enableAuth(a);
         a.powerOff();
 
         b.done("site", "promote", "--user", "root:secret");
@@ -446,12 +446,15 @@ final class SiteFailoverCommandsTest {
     }
 
     @Test
-    void users_ofASourceWithAuth_areWarnedOfAndThenCopied() throws IOException {
+    void users_ofASourceWithAuth_replaceThoseOfTheStandbyOnlyAsAdvised() throws IOException {
         Machine a = site("10.0.0", asRoot());
         Machine b = standby("10.1.0", a, asRoot());
+        b.done("user", "add", "own:his");
         enableAuth(a);
         String status = awaitText(b, "auth is enabled at the source but not at this site", "site", "status");
-        assertThat(b.kv("site", "switch", "--other-user", "root:secret").err()).contains("anybody could write there");
+        assertThat(b.kv("site", "switch", "--other-user", "root:secret", "--wait", "2s")
+                        .err())
+                .contains("auth is enabled at");
 
         obey(b, status, "site follow");
 

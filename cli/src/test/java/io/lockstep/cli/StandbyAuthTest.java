@@ -31,6 +31,8 @@ final class StandbyAuthTest {
     private static final String AS_ROOT = " --user root:pw";
     private static final String GRANT_ROOT = "user grant-role site root" + AS_ROOT;
     private static final String OPEN = "anybody can read all keys here";
+    private static final AuthSettings QUICK_PASSWORDS =
+            new AuthSettings(TokenSettings.SIMPLE, Duration.ofMinutes(5), 4, false);
     private static final ConditionFactory SOON =
             await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(20));
 
@@ -43,18 +45,9 @@ final class StandbyAuthTest {
 
     @BeforeEach
     void start() throws IOException {
-        Path password = Files.writeString(directory.resolve("password"), "pw");
-        source = EmbeddedCluster.builder(1)
-                .auth(new AuthSettings(TokenSettings.SIMPLE, Duration.ofMinutes(5), 4, false))
-                .start();
-        standby = EmbeddedCluster.builder(1)
-                .site(new SiteAccess(
-                        Optional.of(Files.createFile(directory.resolve("unused-ca.crt"))),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.of("site"),
-                        Optional.of(password)))
-                .start();
+        Files.writeString(directory.resolve("password"), "pw");
+        source = EmbeddedCluster.builder(1).auth(QUICK_PASSWORDS).start();
+        standby = startStandby(false);
         follow = "site follow " + source.endpoint(0);
         for (String name : List.of("root", "site")) {
             at(source).done("user add " + name + ":pw");
@@ -65,6 +58,20 @@ final class StandbyAuthTest {
         at(source).done("put first secret");
     }
 
+    private EmbeddedCluster startStandby(boolean allowsOpen) {
+        return EmbeddedCluster.builder(1)
+                .auth(QUICK_PASSWORDS)
+                .site(new SiteAccess(
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of("site"),
+                        Optional.of(directory.resolve("password")),
+                        Duration.ZERO,
+                        allowsOpen))
+                .start();
+    }
+
     @AfterEach
     void close() {
         standby.close();
@@ -72,21 +79,77 @@ final class StandbyAuthTest {
     }
 
     @Test
-    void follow_withoutRootAtTheSource_isRefusedWithUsersAndWarnsWithout() {
+    void follow_ofASourceWithUsers_copiesThemOrIsRefused() {
         at(source).done("auth enable");
 
-        KvRun.Result refused = at(standby).runLine(follow + " --with-users");
-
-        assertThat(refused.exitCode()).isOne();
-        assertThat(refused.err()).contains("the role root at the source");
+        assertThat(refused(follow)).contains("the role root at the source");
+        assertThat(refused(follow + " --own-users")).contains("kv auth enable", "--with-users", "--site-allow-open");
+        at(source).done(GRANT_ROOT);
+        at(standby).done("role add own");
+        assertThat(refused(follow)).contains("kv auth enable", "--with-users");
         assertThat(at(standby).done("site status")).doesNotContain(source.endpoint(0));
-        assertThat(at(standby).done(follow)).contains(OPEN, "--with-users");
+
+        at(standby).done("role delete own");
+        assertThat(at(standby).done(follow)).contains("copies its users");
+        staysClosedUntil(() -> rootReads("first"));
     }
 
     @Test
-    void follow_withACaButWithoutHttps_warns() {
-        assertThat(at(standby).done(follow + " --with-users")).contains("TLS is not used for http://");
-        assertThat(at(standby).runLine("site status").toString()).contains("TLS is not used for http://");
+    void follow_withTheSettingThatAllowsIt_makesAnOpenCopyWithoutAProblem() {
+        standby.close();
+        standby = startStandby(true);
+        at(source).done("auth enable");
+
+        at(standby).done(follow);
+
+        SOON.until(() -> strangerReads("first"));
+        assertThat(at(standby).done("site status")).doesNotContain("auth");
+    }
+
+    @Test
+    void source_thatEnablesAuthLater_givesItsUsersToTheStandby() {
+        at(source).done("user grant-role site root");
+        at(standby).done(follow);
+        SOON.until(() -> strangerReads("first"));
+
+        at(source).done("auth enable");
+
+        SOON.until(() -> !strangerReads("first") && rootReads("first"));
+    }
+
+    @Test
+    void standby_thatCannotGetTheUsers_neitherCopiesNorLeadsUntilItHasItsOwn() throws InterruptedException {
+        at(standby).done(follow);
+        SOON.until(() -> strangerReads("first"));
+
+        at(source).done("auth enable");
+        SOON.untilAsserted(
+                () -> assertThat(at(standby).runLine("site status").out()).contains("problem: auth", OPEN));
+        SOON.until(() -> !copies());
+        at(source).done("put second secret" + AS_ROOT);
+        Thread.sleep(500);
+        assertThat(strangerReads("second")).isFalse();
+        assertThat(refused("site promote --force")).contains("anybody could write here");
+        assertThat(refused("site detach")).contains("anybody could write here");
+
+        at(standby).done("user add root:pw");
+        at(standby).done("auth enable");
+        SOON.until(() -> rootReads("second"));
+        assertThat(refused("auth disable" + AS_ROOT)).contains("auth is enabled at the source");
+        assertThat(strangerReads("first")).isFalse();
+    }
+
+    private String refused(String command) {
+        KvRun.Result result = at(standby).runLine(command);
+        assertThat(result.exitCode()).as("%s: %s", command, result).isOne();
+        return result.err();
+    }
+
+    private boolean copies() {
+        return SitesGrpc.newBlockingStub(standby.channel(0))
+                .status(SiteStatusRequest.getDefaultInstance())
+                .getLink()
+                .getFollows();
     }
 
     @Test
@@ -112,10 +175,7 @@ final class StandbyAuthTest {
         at(source).done("put early secret" + AS_ROOT);
         SOON.untilAsserted(() ->
                 assertThat(at(standby).runLine("site status").toString()).contains(OPEN, "the users can't be copied"));
-        SOON.until(() -> !SitesGrpc.newBlockingStub(standby.channel(0))
-                .status(SiteStatusRequest.getDefaultInstance())
-                .getLink()
-                .getFollows());
+        SOON.until(() -> !copies());
         at(source).done("put second secret" + AS_ROOT);
         Thread.sleep(1_000);
         assertThat(strangerReads("early")).isFalse();

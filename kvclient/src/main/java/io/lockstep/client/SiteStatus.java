@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * @param copiedRevision the source's revision that is being copied in full, because this site was too far behind to
  *     follow; 0 if no copy is in progress. Until the copy is complete, reads see the state before it
  * @param link what the member knows about the source; empty if this site follows none
- * @param problem for a site that is not a standby, one line that says why and how the operator must act; empty if no
- *     problem is known
+ * @param problem one line that says why and how the operator must act; empty if no problem is known. A standby reports
+ *     stalled replication in its {@code link} instead
  * @param others further sites with the same history, such as a lost site that may return
  * @param timeline the id (unsigned) of the newest timeline; 0 if the site keeps no timelines
  * @param detached whether the site leads because it was detached from its source

@@ -26,6 +26,7 @@ public final class LocalNode {
 
     static final String SITE_USER = "LOCKSTEP_SITE_USER";
     static final String SITE_PASSWORD_FILE = "LOCKSTEP_SITE_PASSWORD_FILE";
+    private static final String SITE_ALLOW_OPEN = "LOCKSTEP_SITE_ALLOW_OPEN";
 
     private static final String JVM_OPTIONS = "LOCKSTEP_JVM_OPTIONS";
 
@@ -151,6 +152,7 @@ public final class LocalNode {
         Map<String, String> environment = builder.environment();
         String options = environment.getOrDefault(JVM_OPTIONS, "");
         environment.keySet().removeIf(name -> name.matches("(LOCKSTEP_(?!MEMORY_LIMIT$)|ETCD_).*"));
+        console.environment(SITE_ALLOW_OPEN).ifPresent(value -> environment.put(SITE_ALLOW_OPEN, value));
         environment.putAll(siteLogIn(console));
         String self = "-D" + LinkFaultFiles.NODE_PROPERTY + "=" + index();
         environment.put(JVM_OPTIONS, String.join(" ", compiler(Path.of(program())), FILES, self, options));

@@ -53,10 +53,13 @@ final class StandbySiteSetup {
 
     void follow(Duration timeout) throws IOException {
         SiteStatusReader statusReader = new SiteStatusReader(console);
+        boolean isLinking = false;
         try (KvClient standby = client(site, console)) {
             SiteStatus status = statusReader.of(standby).status();
             if (status.role() == Role.LEADS && status.epoch() == 0 && !status.detached()) {
+                isLinking = true;
                 InterruptibleWait.await(standby.sites().follow(source(statusReader), false));
+                isLinking = false;
             }
             SiteView now = awaitCaughtUp(standby, statusReader, timeout);
             console.printLine(SitePrinter.line(now));
@@ -66,6 +69,12 @@ final class StandbySiteSetup {
                         + site.typedCall("lag", console) + "; " + site.typedCall("site switch", console));
             }
         } catch (ClientException failed) {
+            // A standby takes its source's users, possibly while this command waits for it.
+            if (!isLinking && ReadinessCheck.isAboutCaller(String.valueOf(failed.getMessage()))) {
+                console.printLine("site " + site.name() + " runs, and requires authentication: "
+                        + site.typedCall("site status --user NAME", console) + " shows its progress");
+                return;
+            }
             throw new CommandFailed("site " + site.name() + " runs, but has not become a standby: "
                     + ErrorExplainer.failure(
                             failed, new ConnectionOptions().logInUser(console).isPresent()));

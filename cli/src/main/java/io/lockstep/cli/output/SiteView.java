@@ -46,12 +46,12 @@ public record SiteView(
                         Stream.of(status.problem().orElse(""), problemOfStandbys()),
                         SharedPrefixPrinter.problems(
                                 shares, (name.contains(":") ? " --endpoints " : " --site ") + name));
-            case FOLLOWS -> Stream.of(link());
+            case FOLLOWS -> Stream.of(link(), status.problem().orElse(""));
             case SUPERSEDED ->
                 Stream.of(status.problem()
                         .orElse(other + " has taken over: \"kv site lost\" lists the changes that it never received"));
         };
-        return all.filter(text -> !text.isEmpty()).toList();
+        return all.filter(text -> !text.isEmpty()).distinct().toList();
     }
 
     boolean hasStandbys() {

@@ -20,7 +20,8 @@ import picocli.CommandLine.Mixin;
                 "Shows which site leads, which sites follow it or share prefixes with it, and how far they are behind.",
         footer = {
             "",
-            "The exit code is 1 if a site does not answer, if no changes arrive, or if another site has taken over.",
+            "The exit code is 1 if a site does not answer, if no changes arrive, if another site has taken over,"
+                    + " or if a site is less protected than one whose keys it holds.",
             "",
             "Examples:",
             "  kv site status --site b                b follows a: revision 88,112, 0 behind, at most 41 ms stale",

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param user the user to log in as at the other site; empty for none
  * @param passwordFile a file that contains only the user's password
  * @param lease a leading site serves only while every standby has confirmed it within this time; zero turns that off
+ * @param allowsOpen whether this site may be less protected than a site whose keys it holds
  */
 public record SiteAccess(
         Optional<Path> authorities,
@@ -23,7 +24,8 @@ public record SiteAccess(
         Optional<Path> key,
         Optional<String> user,
         Optional<Path> passwordFile,
-        Duration lease) {
+        Duration lease,
+        boolean allowsOpen) {
     public static final SiteAccess NONE =
             new SiteAccess(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -40,6 +42,17 @@ public record SiteAccess(
         Stream.of(authorities, certificate, key, passwordFile)
                 .flatMap(Optional::stream)
                 .forEach(SiteAccess::requireReadable);
+    }
+
+    /** Creates credentials for a site that must be as protected as the sites whose keys it holds. */
+    public SiteAccess(
+            Optional<Path> authorities,
+            Optional<Path> certificate,
+            Optional<Path> key,
+            Optional<String> user,
+            Optional<Path> passwordFile,
+            Duration lease) {
+        this(authorities, certificate, key, user, passwordFile, lease, false);
     }
 
     /** Creates credentials with the site lease ({@code --site-lease}) turned off. */

@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc;
 
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.RegisterSiteRequest;
@@ -51,6 +52,12 @@ public interface SiteRoleOperations {
      * has stopped accepting writes.
      */
     CompletableFuture<SetSite> lead(LeadSiteRequest request, SourceLink link, long deadlineNanos);
+
+    /** Returns how this member keeps strangers from its keys. */
+    Protection protection();
+
+    /** Fails if this site, without auth, would expose keys that its source or a peer protects. */
+    CompletableFuture<?> requireMayDisableAuth();
 
     SetSite decline(long yieldedEpoch);
 

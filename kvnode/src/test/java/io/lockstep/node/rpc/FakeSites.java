@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc;
 
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.RegisterSiteRequest;
@@ -60,6 +61,16 @@ public final class FakeSites implements SiteRoleOperations {
     @Override
     public CompletableFuture<SetSite> lead(LeadSiteRequest request, SourceLink before, long deadlineNanos) {
         return next();
+    }
+
+    @Override
+    public Protection protection() {
+        return Protection.getDefaultInstance();
+    }
+
+    @Override
+    public CompletableFuture<?> requireMayDisableAuth() {
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.lockstep.client.ShareOptions.ExistingKeys;
 import io.lockstep.proto.share.ConflictRule;
 import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.Protection;
+import io.lockstep.proto.share.ProtectionGap;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareStatus;
 import io.lockstep.proto.text.ShellQuoting;
@@ -80,6 +82,7 @@ final class ShareSetupPlanner {
         all.forEach(ShareSetupPlanner::checkNoLeases);
         Join settings = settings();
         List<Named> sites = names();
+        sites.forEach(site -> sites.forEach(other -> checkProtection(site, other)));
         if (here.peer(nameOf(there)).isEmpty() && there.peer(nameOf(here)).isEmpty()) {
             here.requireLinksOn();
             there.requireLinksOn();
@@ -131,6 +134,31 @@ final class ShareSetupPlanner {
         }
         if (site.share().isEmpty() && site.response().getSharesCount() >= MAX_PREFIXES) {
             throw new Refused(site.label() + " shares " + MAX_PREFIXES + " prefixes, which is the limit");
+        }
+    }
+
+    /** Refuses a new link between sites that differ in protection. One that exists may still get new addresses. */
+    private static void checkProtection(Named one, Named other) {
+        if (one.site().peer(other.name()).isPresent()
+                && other.site().peer(one.name()).isPresent()) {
+            return;
+        }
+        if (!one.site().response().hasProtection()) {
+            return;
+        }
+        Protection own = one.site().response().getProtection();
+        if (other.site().response().hasProtection()) {
+            ProtectionGap.ofPeers(
+                            one.site().label(),
+                            own,
+                            other.site().label(),
+                            other.site().response().getProtection())
+                    .ifPresent(why -> {
+                        throw new Refused(why);
+                    });
+        } else if (own.getUsers() || own.getCertificates()) {
+            throw new Refused(other.site().label() + " does not report whether it is as protected as "
+                    + one.site().label() + ": upgrade it to 0.9.0 first");
         }
     }
 

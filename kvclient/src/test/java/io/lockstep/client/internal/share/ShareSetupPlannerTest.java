@@ -9,6 +9,7 @@ import io.lockstep.proto.share.ConflictRule;
 import io.lockstep.proto.share.Head;
 import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareStatus;
 import io.lockstep.proto.share.ShareStatusResponse;
@@ -45,6 +46,33 @@ final class ShareSetupPlannerTest {
                 PREFIX,
                 site.urls(),
                 site.response().toBuilder().addShares(status).build());
+    }
+
+    private static SiteSharingStatus with(SiteSharingStatus site, boolean users, boolean certificates) {
+        Protection.Builder protection = Protection.newBuilder().setUsers(users).setCertificates(certificates);
+        return new SiteSharingStatus(
+                site.label(),
+                PREFIX,
+                site.urls(),
+                site.response().toBuilder().setProtection(protection).build());
+    }
+
+    @Test
+    void steps_sitesThatDifferInProtection_areRefusedUnlessTheyAreLinkedAlready() {
+        SiteSharingStatus a = with(alone("a", true), true, true);
+        SiteSharingStatus b = alone("b", false);
+
+        assertThatThrownBy(() -> plan(ExistingKeys.REFUSE, a, with(b, false, true)))
+                .hasMessageStartingWith("auth is enabled at a but not at b");
+        assertThatThrownBy(() -> plan(ExistingKeys.REFUSE, with(b, true, false), a))
+                .hasMessageStartingWith("client certificates are required at a but not at b");
+        assertThatThrownBy(() -> plan(ExistingKeys.REFUSE, a, b)).hasMessageContaining("upgrade it");
+        assertThat(plan(ExistingKeys.REFUSE, a, with(b, true, true))).hasSize(2);
+        assertThat(plan(
+                        ExistingKeys.REFUSE,
+                        with(sharing("a", true, "b"), true, true),
+                        with(sharing("b", true, "a"), false, false)))
+                .hasSize(2);
     }
 
     private static Stream<Join> joins(

@@ -4,6 +4,7 @@ import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Ports;
+import io.lockstep.node.config.TlsFiles;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.rpc.http.ExposedHttpPaths;
 import io.lockstep.node.rpc.port.ClientPortConfig;
@@ -65,6 +66,15 @@ public record ListenAddresses(NodeConfig config) {
         List<HostPort> urls = Stream.concat(Stream.of(config.listenPeerUrl()), config.ports().morePeerUrls().stream())
                 .toList();
         return of("listen-peer-urls", "the other members", urls);
+    }
+
+    /** Whether the client port asks for certificates, and other machines can reach no keys without one. */
+    public boolean requiresClientCertificates() {
+        List<Listener> withKeys =
+                Stream.concat(clients().stream(), http().stream()).toList();
+        return config.clientTls().flatMap(TlsFiles::trustedCa).isPresent()
+                && withKeys.stream().anyMatch(each -> each.url().tls())
+                && withKeys.stream().allMatch(each -> each.url().tls() || !each.isRemote());
     }
 
     /** The listeners that use the client port's certificate for TLS. */

@@ -55,8 +55,8 @@ final class BackgroundTasksStage {
         replication.group.answerJoins(new JoinRequestHandler(config, storage, replication)::answer);
         SourceFollower follower = parts.opened(new SourceFollower(
                 replication.site, new LocalStandbyAdapter(storage.state, replication), storage.clock));
-        sites = new SiteRoleAdapter(replication, follower);
         shares = new SharedPrefixAdapter(config, storage.state, replication, maintenanceTasks.space);
+        sites = new SiteRoleAdapter(replication, follower, shares);
         ShareLinkSupervisor links = parts.opened(shares.links);
         MemberLagMetrics lag = new MemberLagMetrics(
                 replication::leads,

@@ -5,6 +5,7 @@ import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.boot.metrics.RaftGroupMetrics;
+import io.lockstep.node.boot.ports.ListenAddresses;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.datadir.directory.RaftStateMachineAdapter;
 import io.lockstep.node.datadir.identity.BootstrapMarkerFile;
@@ -108,7 +109,11 @@ final class ReplicationStage {
                 bootstrap.level(),
                 storage::level,
                 clock,
-                new StandbyCapacity(storage.leaseClock::leases, () -> storage.heaps.get()));
+                new StandbyCapacity(storage.leaseClock::leases, () -> storage.heaps.get()),
+                new LocalSiteContext.Security(
+                        new ListenAddresses(config).requiresClientCertificates(),
+                        config.site().certificate().isPresent(),
+                        config.site().allowsOpen()));
         localSiteContext = new LocalSiteContext(siteSetup, storage::view, proposer::propose, clientLoops::any);
         leadershipGuard = parts.opened(new SiteLeadershipGuard(localSiteContext, site, gate::awaitCluster));
         boundRefresher = new StalenessBoundRefresher(gate, bound);

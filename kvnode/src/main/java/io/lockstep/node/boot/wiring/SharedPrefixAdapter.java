@@ -13,6 +13,7 @@ import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.rpc.DiskQuota;
 import io.lockstep.node.rpc.ShareLinkReporter;
 import io.lockstep.node.site.share.LocalSharingNode;
+import io.lockstep.node.site.share.PeerProtectionRules;
 import io.lockstep.node.site.share.ShareLinkSupervisor;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.apply.CommandKind;
@@ -23,6 +24,7 @@ import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.share.PeerRelocationRules;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.PeerLink;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareStatus;
@@ -30,6 +32,7 @@ import io.lockstep.proto.site.SiteRecord;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -82,6 +85,25 @@ final class SharedPrefixAdapter implements LocalSharingNode, ShareLinkReporter {
     @Override
     public List<Share> shares() {
         return state.shares();
+    }
+
+    @Override
+    public Protection protection() {
+        return replication.localSiteContext.protection();
+    }
+
+    /** Returns a line for the operator if this site and a peer differ in protection. Only the leader knows. */
+    Optional<String> exposure() {
+        List<PeerLink> all = shares().stream()
+                .flatMap(share -> links.status(share.getPrefix()).stream())
+                .toList();
+        return PeerProtectionRules.exposure(protection(), all);
+    }
+
+    CompletableFuture<?> requireMayDisableAuth() {
+        return CompletableFuture.allOf(shares().stream()
+                .map(share -> ofLeader(share.getPrefix()).thenAccept(PeerProtectionRules::requireMayDisableAuth))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.lockstep.node.site.role.SourceUserCopier;
 import io.lockstep.node.site.role.TimelineInitializer;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.RegisterSiteRequest;
@@ -24,6 +25,7 @@ import io.lockstep.proto.site.SiteUsersRequest;
 import io.lockstep.proto.site.SourceLink;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,10 +40,12 @@ final class SiteRoleAdapter implements SiteRoleOperations {
     private final SourceSitePoller sourcePoller;
     private final TimelineInitializer timelineInitializer;
     private final SourceFollower follower;
+    private final SharedPrefixAdapter shares;
 
-    SiteRoleAdapter(ReplicationStage replication, SourceFollower follower) {
+    SiteRoleAdapter(ReplicationStage replication, SourceFollower follower, SharedPrefixAdapter shares) {
         this.replication = replication;
         this.follower = follower;
+        this.shares = shares;
         roleChanges = new RoleChangeHandler(replication.localSiteContext, replication.site);
         sourcePoller =
                 new SourceSitePoller(replication::leads, replication.localSiteContext, replication.site, follower);
@@ -68,10 +72,30 @@ final class SiteRoleAdapter implements SiteRoleOperations {
         SiteStatusResponse.Builder status = SiteStatusResponse.newBuilder()
                 .setFitness(roleChanges.fitness())
                 .addAllWarnings(sourcePoller.warnings());
-        return role() == Role.FOLLOWS
-                ? status.setLink(link())
-                : status.setProblem(
-                        role() == Role.LEADS ? replication.leadershipGuard.problem() : sourcePoller.problem(""));
+        if (role() == Role.FOLLOWS) {
+            return status.setLink(link()).setProblem(exposure().orElse(""));
+        }
+        String problem = role() == Role.LEADS ? replication.leadershipGuard.problem() : sourcePoller.problem("");
+        return status.setProblem(problem.isEmpty() ? exposure().orElse("") : problem);
+    }
+
+    private Optional<String> exposure() {
+        return roleChanges.exposure().or(shares::exposure);
+    }
+
+    @Override
+    public Protection protection() {
+        return replication.localSiteContext.protection();
+    }
+
+    @Override
+    public CompletableFuture<?> requireMayDisableAuth() {
+        Protection now = protection();
+        if (!now.getUsers() || now.getAllowsOpen()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        roleChanges.requireMayDisableAuth();
+        return role() == Role.LEADS ? shares.requireMayDisableAuth() : CompletableFuture.completedFuture(null);
     }
 
     private SourceLink link() {
@@ -195,6 +219,10 @@ final class SiteRoleAdapter implements SiteRoleOperations {
                 "lockstep_site_stopped",
                 "1 on the leader of a standby that can't replicate the other site's changes.",
                 () -> link().getProblem().isEmpty() ? 0 : 1);
+        metrics.gauge(
+                "lockstep_site_less_protected",
+                "1 if this standby lacks its source's auth or client certificates, or if the sites of a shared prefix differ in them.",
+                () -> exposure().isPresent() ? 1 : 0);
         metrics.gauge(
                 "lockstep_site_revisions_behind",
                 "How many revisions of the site that this one follows are missing here.",

@@ -9,6 +9,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.lockstep.api.Ack;
+import io.lockstep.api.AuthDisableRequest;
+import io.lockstep.api.AuthDisableResponse;
 import io.lockstep.api.AuthGrpc;
 import io.lockstep.api.AuthRoleGetRequest;
 import io.lockstep.api.AuthRoleGetResponse;
@@ -35,6 +37,7 @@ import io.lockstep.node.rpc.JsonPaths;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
+import io.lockstep.node.rpc.SiteRoleOperations;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.auth.PasswordHasher;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
@@ -59,6 +62,7 @@ public final class AuthService {
 
     private final ReadExecutor reads;
     private final AckLevelWriter writes;
+    private final SiteRoleOperations sites;
     private final AuthSizeLimit sizeLimit;
     private final PasswordHasher passwords;
     private final AuthenticateHandler authenticateHandler;
@@ -66,6 +70,7 @@ public final class AuthService {
     public AuthService(NodeServices services, ReadExecutor reads, AckLevelWriter writes) {
         this.reads = reads;
         this.writes = writes;
+        this.sites = services.sites();
         this.sizeLimit = new AuthSizeLimit(services);
         this.passwords = services.authentication().passwords();
         this.authenticateHandler = new AuthenticateHandler(services.authentication(), reads, writes);
@@ -74,7 +79,7 @@ public final class AuthService {
     public List<RpcDefinition> rpcs() {
         return List.of(
                 writing(AuthGrpc.getAuthEnableMethod(), ROOT, json("auth/enable"), Command.Builder::setAuthEnable),
-                writing(AuthGrpc.getAuthDisableMethod(), ROOT, json("auth/disable"), Command.Builder::setAuthDisable),
+                new UnaryRpc<>(AuthGrpc.getAuthDisableMethod(), ROOT, json("auth/disable"), this::disable),
                 // Anyone may ask for the auth status, because a client that signs its own tokens needs the auth
                 // revision to make a valid token.
                 new UnaryRpc<>(
@@ -170,6 +175,11 @@ public final class AuthService {
                 .setEnabled(now.enabled())
                 .setAuthRevision(now.revision())
                 .build();
+    }
+
+    private CompletableFuture<AuthDisableResponse> disable(AuthDisableRequest request, RpcCall call) {
+        return sites.requireMayDisableAuth()
+                .thenCompose(allowed -> write(Command.newBuilder().setAuthDisable(request), call));
     }
 
     private CompletableFuture<AuthUserAddResponse> userAdd(AuthUserAddRequest request, RpcCall call) {

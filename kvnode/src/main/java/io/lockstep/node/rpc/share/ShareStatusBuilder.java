@@ -9,6 +9,7 @@ import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.ShareLinkReporter;
 import io.lockstep.node.rpc.SharedPrefixWaiters;
+import io.lockstep.node.rpc.SiteRoleOperations;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -29,6 +30,7 @@ final class ShareStatusBuilder {
             "the state of the link is unknown, since this site's leader does not answer: see \"kv status\"";
 
     private final ShareLinkReporter links;
+    private final SiteRoleOperations sites;
     private final SharedPrefixWaiters waiters;
     private final ReadExecutor reads;
     private final Authorization authorization;
@@ -36,14 +38,17 @@ final class ShareStatusBuilder {
     ShareStatusBuilder(NodeServices services, ReadExecutor reads) {
         this.links = services.shareLinks();
         this.waiters = services.shareWaiters();
+        this.sites = services.sites();
         this.reads = reads;
         this.authorization = new Authorization(services);
     }
 
     CompletableFuture<ShareStatusResponse> of(ShareStatusRequest request, RpcCall call) {
         ReadExecutor.Cost cost = request.getProbePrefix().isEmpty() ? ReadExecutor.Cost.POINT : ReadExecutor.Cost.SCAN;
-        ReadExecutor.Body<ShareStatusResponse> records =
-                (view, header) -> records(request, call, view).setHeader(header).build();
+        ReadExecutor.Body<ShareStatusResponse> records = (view, header) -> records(request, call, view)
+                .setHeader(header)
+                .setProtection(sites.protection())
+                .build();
         return (request.getSerializable() ? reads.local(call, cost, records) : reads.ofCluster(call, cost, records))
                 .thenCompose(this::withLinks);
     }

@@ -11,6 +11,7 @@ import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.ShareLinkReporter;
+import io.lockstep.node.rpc.SiteRoleOperations;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
@@ -41,11 +42,13 @@ public final class SharesService {
     private final ShareStatusBuilder statuses;
     private final ShareLongPollHandler longPolls;
     private final ShareLinkReporter links;
+    private final SiteRoleOperations sites;
 
     public SharesService(NodeServices services, RequestValidator validator, ReadExecutor reads, AckLevelWriter writes) {
         this.validator = new ShareRequestValidator(validator);
         this.reads = reads;
         this.links = services.shareLinks();
+        this.sites = services.sites();
         this.writes = writes;
         this.statuses = new ShareStatusBuilder(services, reads);
         this.longPolls = new ShareLongPollHandler(services.shareWaiters(), reads);
@@ -73,7 +76,7 @@ public final class SharesService {
             if (PeerRelocationRules.isAnnounced(request, response.getPage().getReceiver())) {
                 links.announce(request);
             }
-            return response;
+            return response.toBuilder().setProtection(sites.protection()).build();
         });
     }
 

@@ -5,6 +5,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.AccessChangeLog;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
+import io.lockstep.node.site.rules.SiteProbeResult;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.site.source.SourceClient;
@@ -17,6 +18,7 @@ import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.log.Place;
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;
@@ -61,7 +63,15 @@ public record LocalSiteContext(
             int bootstrapLevel,
             Supplier<ClusterFeatureLevel> level,
             MaintenanceClock clock,
-            StandbyCapacity capacity) {}
+            StandbyCapacity capacity,
+            Security security) {}
+
+    /**
+     * @param requiresCertificates whether this member admits other machines only with a client certificate
+     * @param presentsCertificate whether the setting {@code site-cert} is given
+     * @param allowsOpen the setting {@code site-allow-open}
+     */
+    public record Security(boolean requiresCertificates, boolean presentsCertificate, boolean allowsOpen) {}
 
     /** Proposes a command. The future completes once this node has applied it. */
     @FunctionalInterface
@@ -97,8 +107,51 @@ public record LocalSiteContext(
                 .setFeatureLevel(setup.level().get().inUse())
                 .setLeases(setup.capacity().leases().getAsInt())
                 .setMaxLeases(setup.capacity().maxLeasesOfSwitch())
+                .setProtection(protectionIn(view))
                 .build();
         return new SiteState(site, view.revision(), view.site(), fitness, software());
+    }
+
+    /** Returns how this member keeps strangers from its keys. */
+    public Protection protection() {
+        try (ReadView view = views.get()) {
+            return protectionIn(view);
+        }
+    }
+
+    private Protection protectionIn(ReadView view) {
+        return Protection.newBuilder()
+                .setUsers(view.permissions().enabled())
+                .setCertificates(setup.security().requiresCertificates())
+                .setAllowsOpen(setup.security().allowsOpen())
+                .build();
+    }
+
+    /** Whether this site has users or roles, which a copy of another site's would replace. */
+    boolean hasUsers() {
+        try (ReadView view = views.get()) {
+            return !view.permissions().userNames().isEmpty()
+                    || !view.permissions().roleNames().isEmpty();
+        }
+    }
+
+    /**
+     * Completes what is known of a source. An etcd and a release before 0.9.0 do not say whether they require client
+     * certificates, so they count as requiring one if this member has one for them.
+     */
+    SiteProbeResult withCertificates(SiteProbeResult look, SourceClient client) {
+        SiteState source = look.site();
+        if (source == null || source.protection().hasCertificates()) {
+            return look;
+        }
+        boolean requires =
+                setup.security().presentsCertificate() && client.endpointUrl().startsWith("https://");
+        SiteFitness fitness = source.fitness().toBuilder()
+                .setProtection(source.protection().toBuilder().setCertificates(requires))
+                .build();
+        return SiteProbeResult.at(
+                new SiteState(source.site(), source.revision(), source.record(), fitness, source.software()),
+                look.serves());
     }
 
     Software software() {

@@ -9,6 +9,7 @@ import io.lockstep.node.site.follow.FollowException;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.node.site.rules.StandbyAuthRules;
 import io.lockstep.node.site.rules.SuggestedCliCommands;
 import io.lockstep.node.site.rules.SwitchoverRules;
 import io.lockstep.node.site.source.CallFailureMessages;
@@ -105,11 +106,15 @@ public final class PlannedSwitchover {
     }
 
     private CompletableFuture<SetSite> fromEtcd(SourceClient source, SiteState here, long deadlineNanos) {
-        return etcd.awaitQuiescence(source, deadlineNanos)
-                .thenCompose(last -> here.follows(last.source())
-                        ? complete(last, here, deadlineNanos)
-                        : RemoteSiteDescriptions.refused(
-                                "the etcd that answers is not the one whose changes this site has"));
+        // An etcd does not yield, so nobody else checks this site. Either may change during the wait.
+        StandbyAuthRules.requireFitToLead(here);
+        return etcd.awaitQuiescence(source, deadlineNanos).thenCompose(last -> {
+            StandbyAuthRules.requireFitToLead(self.state());
+            return here.follows(last.source())
+                    ? complete(last, here, deadlineNanos)
+                    : RemoteSiteDescriptions.refused(
+                            "the etcd that answers is not the one whose changes this site has");
+        });
     }
 
     static KvException unreachable(Throwable failure) {
@@ -120,6 +125,8 @@ public final class PlannedSwitchover {
 
     private Yielded yielded(SiteLeasesResponse answer, SiteState here) {
         Site site = here.record().getSource().toBuilder()
+                .clearProtection()
+                .clearGuarded()
                 .setClusterId(answer.getHeader().getClusterId())
                 .build();
         return new Yielded(

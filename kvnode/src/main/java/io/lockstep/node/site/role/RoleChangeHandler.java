@@ -1,8 +1,6 @@
 package io.lockstep.node.site.role;
 
 import io.grpc.Status;
-import io.lockstep.api.AuthGrpc;
-import io.lockstep.api.AuthStatusRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.rules.CompetingLeaderRules;
@@ -33,6 +31,7 @@ import io.lockstep.proto.site.SitesGrpc;
 import io.lockstep.proto.timeline.SiteEndpoints;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -61,44 +60,28 @@ public final class RoleChangeHandler {
         return others.withClient(
                 endpoints,
                 client -> SiteStatusProbe.probe(client, endpoints, ANSWER)
-                        .thenCompose(look -> follow(request, client, look, warn)));
+                        .thenCompose(look -> follow(request, client, self.withCertificates(look, client), warn)));
     }
 
     private CompletableFuture<SetSite> follow(
-            FollowSiteRequest request, SourceClient client, SiteProbeResult look, Consumer<String> warn) {
+            FollowSiteRequest given, SourceClient client, SiteProbeResult look, Consumer<String> warn) {
         SiteState source = look.site();
         if (source == null) {
-            throw RemoteSiteDescriptions.refusal(RemoteSiteDescriptions.name(request.getEndpointsList())
+            throw RemoteSiteDescriptions.refusal(RemoteSiteDescriptions.name(given.getEndpointsList())
                     + " can't be asked which site it is: " + look.why());
         }
         SiteState here;
-        SetSite change;
+        boolean hasKeys;
         try (ReadView view = self.views().get()) {
             here = self.stateIn(view);
-            change = FollowRequestRules.follow(here, source, request, hasKeys(view));
+            hasKeys = hasKeys(view);
         }
-        if (StandbyAuthRules.willCopyUsers(here, request)) {
-            return look.serves()
-                    ? SourceUserCopier.requireAllowed(client).thenApply(allowed -> change)
-                    : CompletableFuture.completedFuture(change);
-        }
-        return hasAuth(source, client).thenApply(isProtected -> {
-            if (isProtected && !here.fitness().getAuthEnabled()) {
-                warn.accept(StandbyAuthRules.withOwnUsers(here, source));
-            }
-            return change;
-        });
-    }
-
-    /** An etcd reports no fitness. With auth, it may answer AuthStatus only to root; 3.4 lacks that call. */
-    private static CompletableFuture<Boolean> hasAuth(SiteState source, SourceClient client) {
-        if (source.software() != SiteState.Software.ETCD) {
-            return CompletableFuture.completedFuture(source.fitness().getAuthEnabled());
-        }
-        return client.call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance(), ANSWER)
-                .handle((status, failure) -> failure == null
-                        ? status.getEnabled()
-                        : SourceClient.codeOf(failure) == Status.Code.PERMISSION_DENIED);
+        FollowSiteRequest request = StandbyAuthRules.protect(here, source, given, self.hasUsers());
+        SetSite change = FollowRequestRules.follow(here, source, request, hasKeys);
+        StandbyAuthRules.notice(here, source, request).ifPresent(warn);
+        return StandbyAuthRules.willCopyUsers(here, request) && look.serves()
+                ? SourceUserCopier.requireAllowed(client).thenApply(allowed -> change)
+                : CompletableFuture.completedFuture(change);
     }
 
     private static boolean hasKeys(ReadView view) {
@@ -214,6 +197,16 @@ public final class RoleChangeHandler {
             });
             return change;
         });
+    }
+
+    /** Returns a line for the operator if this site is a standby that is less protected than its source. */
+    public Optional<String> exposure() {
+        return StandbyAuthRules.exposure(self.state());
+    }
+
+    /** @throws KvException.Rejected SITE_REFUSED if this site is a standby whose source's keys need auth */
+    public void requireMayDisableAuth() {
+        StandbyAuthRules.requireMayDisableAuth(self.state());
     }
 
     public SiteFitness fitness() {

@@ -12,6 +12,7 @@ import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.site.source.SourceHeadRevision;
 import io.lockstep.node.site.source.StandbyRegistration;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.timeline.SiteEndpoints;
 import io.lockstep.proto.timeline.TermIdLists;
 import io.lockstep.proto.timeline.TimelineLists;
@@ -53,6 +54,7 @@ public final class SourceHistoryVerifier {
         }
         return SiteStatusProbe.probe(
                         client, SiteEndpoints.current(here.record().getSource()), SourceClient.ANSWER_TIMEOUT)
+                .thenApply(look -> self.withCertificates(look, client))
                 .thenCompose(look -> {
                     SiteState source = look.site();
                     if (source == null) {
@@ -70,10 +72,30 @@ public final class SourceHistoryVerifier {
                                     .register(here.site(), client, source.record())
                                     .thenApply(done -> head))
                             : checked;
-                    return registered.thenCompose(head -> copyUsers(client)
+                    return registered.thenCompose(head -> adoptUsers(client, source)
+                            .thenCompose(done -> copyUsers(client))
+                            .thenRun(this::requireProtected)
                             .thenCompose(done -> new SourceShareCopier(self, client).copy())
                             .thenApply(done -> head));
                 });
+    }
+
+    /** If the source denies this site its users, the operator stays free to create others here. */
+    private CompletableFuture<?> adoptUsers(SourceClient client, SiteState source) {
+        SetSite change = StandbyAuthRules.adoptUsers(self.state(), source, self.hasUsers())
+                .orElse(null);
+        if (change == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return SourceUserCopier.requireAllowed(client)
+                .thenCompose(allowed -> self.propose(change))
+                .handle((done, refused) -> null);
+    }
+
+    private void requireProtected() {
+        StandbyAuthRules.hold(self.state()).ifPresent(why -> {
+            throw new FollowException(why);
+        });
     }
 
     private CompletableFuture<?> copyUsers(SourceClient client) {

@@ -18,7 +18,6 @@ import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -119,6 +118,9 @@ public final class SourceSitePoller {
                     .thenCompose(self::propose);
         }
         return others.probeSource(here.record(), ANSWER)
+                .thenApply(look -> others.client()
+                        .map(client -> self.withCertificates(look, client))
+                        .orElse(look))
                 .thenCompose(look -> others.probeAll(NextSourceSelector.candidates(here, look), ANSWER)
                         .thenApply(rest -> new OperatorAdvice(
                                 here, look, rest, follower.status().getNewestRevision())))
@@ -145,27 +147,26 @@ public final class SourceSitePoller {
                         && SourceHistoryRules.check(here, source, look.serves()) instanceof Step.Refuse;
     }
 
-    /** A watch continues when the source enables auth, so this site must end it if it can't copy the users. */
+    /** A watch may continue when the source enables auth, so this site must end it unless it has the users. */
     private void checkAuth(SiteProbeResult look) {
         SiteState here = self.state();
         SiteState source = look.site();
-        if (StandbyAuthRules.needsUsersFirst(here)) {
-            if (look.reach() == SiteProbeResult.Reachability.REFUSES) {
-                follower.interrupt(look.failure());
-            } else if (source != null
-                    && source.leads()
-                    && source.fitness().getAuthEnabled()
-                    && !usersProblem.isEmpty()) {
+        Optional<String> hold = StandbyAuthRules.hold(here);
+        if (StandbyAuthRules.stopsFor(here, look)) {
+            follower.interrupt(look.failure());
+        } else if (StandbyAuthRules.needsUsersFirst(here)) {
+            if (source != null && source.leads() && source.fitness().getAuthEnabled() && !usersProblem.isEmpty()) {
                 follower.interrupt(usersProblem);
             }
+        } else {
+            hold.ifPresent(follower::interrupt);
         }
-        if (source != null) {
-            Optional<String> exposure = StandbyAuthRules.exposure(here, source);
-            if (!hasLoggedExposure) {
-                exposure.ifPresent(LOG::warn);
-            }
-            hasLoggedExposure = exposure.isPresent();
+        // Replication logs the same line when it stops.
+        Optional<String> exposure = StandbyAuthRules.exposure(here).filter(line -> hold.isEmpty());
+        if (!hasLoggedExposure) {
+            exposure.ifPresent(LOG::warn);
         }
+        hasLoggedExposure = exposure.isPresent();
     }
 
     private CompletableFuture<?> act(OperatorAdvice seen) {
@@ -212,7 +213,8 @@ public final class SourceSitePoller {
                 .thenCompose(registered -> SourceUserCopier.copy(self, client))
                 .thenCompose(problem -> {
                     usersProblem = problem;
-                    return !problem.isEmpty() && StandbyAuthRules.needsUsersFirst(here)
+                    boolean lacksUsers = !problem.isEmpty() && StandbyAuthRules.needsUsersFirst(here);
+                    return lacksUsers || StandbyAuthRules.hold(self.state()).isPresent()
                             ? CompletableFuture.completedFuture(null)
                             : new SourceShareCopier(self, client).step();
                 });
@@ -264,10 +266,8 @@ public final class SourceSitePoller {
     /** Returns what the operator should know before the next switch or promotion. */
     public List<String> warnings() {
         PollResult last = current();
-        List<String> warnings = new ArrayList<>(OperatorAdvice.warnings(
-                self.state(), last == null ? null : last.advice().sourceProbe().site()));
-        others.client().flatMap(SourceClient::plaintextWarning).ifPresent(warnings::add);
-        return warnings;
+        return OperatorAdvice.warnings(
+                self.state(), last == null ? null : last.advice().sourceProbe().site());
     }
 
     /**

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Copies the source's users and roles, if the operator has asked for that. They are few, so all are sent in one
+ * Copies the source's users and roles, if this site's record says so. They are few, so all are sent in one
  * message.
  */
 public final class SourceUserCopier {
@@ -44,7 +44,8 @@ public final class SourceUserCopier {
         return source.call(SitesGrpc.getUsersMethod(), SiteUsersRequest.getDefaultInstance(), ANSWER)
                 .exceptionally(failure -> {
                     advice(failure).ifPresent(advice -> {
-                        throw RemoteSiteDescriptions.refusal(NOT_COPIED + advice);
+                        throw RemoteSiteDescriptions.refusal(NOT_COPIED + advice
+                                + ", or create this site's own users and" + " run \"kv auth enable\"");
                     });
                     return null; // the keys wait for the users in any case
                 });

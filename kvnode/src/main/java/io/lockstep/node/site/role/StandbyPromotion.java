@@ -5,6 +5,7 @@ import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteLeaseFence;
 import io.lockstep.node.site.rules.SiteProbeResult;
 import io.lockstep.node.site.rules.SiteState;
+import io.lockstep.node.site.rules.StandbyAuthRules;
 import io.lockstep.node.site.rules.SwitchoverRules;
 import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.node.state.apply.SiteRecords;
@@ -43,6 +44,9 @@ public final class StandbyPromotion {
         SiteState here = self.state();
         if (here.leads()) {
             return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
+        }
+        if (!here.record().getPromoting()) {
+            StandbyAuthRules.requireFitToLead(here);
         }
         CompletableFuture<List<SiteProbeResult>> rest =
                 others.probeAll(SiteRecords.sitesKnownTo(here.record()), ANSWER);

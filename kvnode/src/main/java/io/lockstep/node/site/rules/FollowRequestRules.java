@@ -32,7 +32,8 @@ public final class FollowRequestRules {
             return copyFirst && here.leads() ? stopWrites(here, source) : SiteState.NO_CHANGE;
         }
         FollowSource.Builder follow = FollowSource.newBuilder()
-                .setSource(source.site())
+                .setSource(
+                        StandbyAuthRules.withProtection(source.site(), source).setGuarded(true))
                 .setEpoch(Math.max(here.epoch(), source.epoch()))
                 .setCopyFirst(copyFirst)
                 .setHandsOverShares(here.keepsTermIds() && !here.leads() && here.sharesTimelineWith(source));

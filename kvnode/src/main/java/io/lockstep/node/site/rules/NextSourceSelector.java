@@ -67,7 +67,8 @@ public final class NextSourceSelector {
         }
         return here.change()
                 .setFollow(FollowSource.newBuilder()
-                        .setSource(leader.site())
+                        .setSource(StandbyAuthRules.withProtection(leader.site(), leader)
+                                .setGuarded(record.getSource().getGuarded()))
                         .setEpoch(Math.max(here.epoch(), leader.epoch())))
                 .build();
     }

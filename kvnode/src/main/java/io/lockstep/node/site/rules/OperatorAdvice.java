@@ -234,9 +234,6 @@ public record OperatorAdvice(
                             + " its members are upgraded and you will not downgrade them, run "
                             + SuggestedCliCommands.finishUpgrade(here.site()));
         }
-        if (source != null) {
-            StandbyAuthRules.exposure(here, source).ifPresent(warnings::add);
-        }
         if (knowsOthers && here.fitness().getSharedPrefixes() > 0 && !here.keepsTermIds()) {
             warnings.add("this site shares prefixes, but a standby" + WITHOUT_INHERITANCE);
         } else if (source != null

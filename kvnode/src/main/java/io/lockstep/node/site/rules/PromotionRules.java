@@ -199,6 +199,7 @@ public final class PromotionRules {
         if (here.leads()) {
             return SiteState.NO_CHANGE;
         }
+        StandbyAuthRules.requireFitToLead(here);
         if (here.isCopying()) {
             throw RemoteSiteDescriptions.refusal(
                     "the copy of the other site is incomplete: wait until \"kv site status\" shows"

@@ -4,6 +4,7 @@ import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.FollowTerms;
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteFitness;
@@ -51,6 +52,13 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
 
     public List<Timeline> timelines() {
         return record.getTimelinesList();
+    }
+
+    /** Returns the site's protection. Of a release before 0.9.0 or an etcd, only its users are known. */
+    public Protection protection() {
+        return fitness.getProtection().toBuilder()
+                .setUsers(fitness.getAuthEnabled())
+                .build();
     }
 
     public String name() {

@@ -148,15 +148,16 @@ public final class SourceHistoryRules {
     }
 
     /**
-     * Returns the change that records the source's timelines, epoch and related sites, unless this site's record
-     * already has them.
+     * Returns the change that records the source's timelines, epoch, protection and related sites, unless this site's
+     * record already has them.
      */
     private static SetSite learned(SiteState here, SiteState source) {
         SiteRecord record = here.record();
         // Adopt the source's epoch only if the source leads. A source that has yielded must stay one epoch ahead,
         // because that tells this site that it may take over.
         long epoch = source.leads() ? Math.max(here.epoch(), source.epoch()) : here.epoch();
-        Site.Builder site = record.getSource().toBuilder().setClusterId(source.clusterId());
+        Site.Builder site =
+                StandbyAuthRules.withProtection(record.getSource(), source).setClusterId(source.clusterId());
         boolean needsLease =
                 here.software() == Software.UPGRADED && source.fitness().getLeaseMillis() > 0;
         if (here.software() != Software.CURRENT && !needsLease) {

@@ -1,11 +1,21 @@
 package io.lockstep.node.site.rules;
 
+import io.lockstep.proto.log.FollowSource;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.share.Protection;
+import io.lockstep.proto.share.ProtectionGap;
 import io.lockstep.proto.site.FollowSiteRequest;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.timeline.TimelineLists;
 import java.util.Optional;
 
 /**
  * Keeps a standby from exposing keys that its source protects. Pure.
+ *
+ * <p>A standby stores its source's protection in its record. Every member can therefore compare itself with the source,
+ * also after the source is lost. While the standby has a {@link ProtectionGap}, it does not begin to lead, and it accepts
+ * no keys. A link that a release before 0.9.0 made is not <em>guarded</em>: it continues, and only reports the gap.
  *
  * <p>A standby that is to copy its source's users stores them before any key. Both go through its log, so every member
  * has them in that order, also after a crash. If the users can't be copied, neither are the keys. The exception is a
@@ -15,11 +25,154 @@ public final class StandbyAuthRules {
     /** What the operator does if the source denies this site its users. */
     public static final String GRANT_ROOT = "give the user of --site-user or --site-cert the role root at the source";
 
+    private static final String SOURCE = "the source";
+    private static final String HERE = "this site";
+
     private StandbyAuthRules() {}
+
+    /**
+     * Returns the request, which asks for the source's users if this site needs them and has none to lose.
+     *
+     * <p>If the users are missing and can't be copied, as from an etcd, the request is accepted. The keys then follow as
+     * soon as the operator has enabled auth.
+     *
+     * @throws io.lockstep.node.error.KvException.Rejected SITE_REFUSED if this site would be less protected
+     */
+    public static FollowSiteRequest protect(
+            SiteState here, SiteState source, FollowSiteRequest request, boolean hasUsers) {
+        ProtectionGap gap =
+                ProtectionGap.of(source.protection(), here.protection()).orElse(null);
+        if (gap == null) {
+            return request;
+        }
+        boolean canCopy = here.software().knowsTimelines() && source.software().knowsTimelines();
+        FollowSiteRequest safe = gap.users() && canCopy && !hasUsers && !request.hasWithUsers()
+                ? request.toBuilder().setWithUsers(true).build()
+                : request;
+        ProtectionGap left = new ProtectionGap(gap.users() && !willCopyUsers(here, safe), gap.certificates());
+        if (left.certificates() || (left.users() && canCopy)) {
+            throw RemoteSiteDescriptions.refusal(left.describe(SOURCE, HERE) + ", so anybody could read all keys here: "
+                    + left.steps(HERE, forUsers(here, source.site(), canCopy)));
+        }
+        return safe;
+    }
+
+    /** Returns what an accepted request means for the users of a site that has no auth yet. */
+    public static Optional<String> notice(SiteState here, SiteState source, FollowSiteRequest request) {
+        return ProtectionGap.of(source.protection(), here.protection())
+                .map(gap -> willCopyUsers(here, request)
+                        ? "auth is enabled at the source, so this site copies its users: log in here as you do there"
+                        : gap.describe(SOURCE, HERE) + ", so no keys are copied yet: "
+                                + gap.steps(HERE, ProtectionGap.CREATE_USERS));
+    }
+
+    private static String forUsers(SiteState here, Site source, boolean canCopy) {
+        return ProtectionGap.CREATE_USERS
+                + (canCopy
+                        ? ", or copy the source's with " + SuggestedCliCommands.followWithUsers(here.site(), source)
+                        : "");
+    }
 
     /** Whether this site copies the users once the request is accepted. */
     public static boolean willCopyUsers(SiteState here, FollowSiteRequest request) {
         return request.hasWithUsers() ? request.getWithUsers() : here.record().getCopiesUsers();
+    }
+
+    /** Returns the record's entry for the source with the protection that the source has reported. */
+    static Site.Builder withProtection(Site entry, SiteState source) {
+        Protection reported = source.protection();
+        Site.Builder next = entry.toBuilder().clearProtection();
+        return reported.getUsers() || reported.getCertificates()
+                ? next.setProtection(Protection.newBuilder()
+                        .setUsers(reported.getUsers())
+                        .setCertificates(reported.getCertificates()))
+                : next;
+    }
+
+    private static Optional<ProtectionGap> gap(SiteState here) {
+        return here.record().getRole() == SiteRecord.Role.FOLLOWS
+                ? ProtectionGap.of(here.record().getSource().getProtection(), here.protection())
+                : Optional.empty();
+    }
+
+    /** Returns why this site accepts no keys from its source; empty if it does. */
+    public static Optional<String> hold(SiteState here) {
+        return gap(here).filter(gap -> here.record().getSource().getGuarded()).map(gap -> line(here, gap));
+    }
+
+    /** Returns a line for the operator if this standby is less protected than its source. */
+    public static Optional<String> exposure(SiteState here) {
+        boolean awaitsUsers = here.record().getCopiesUsers() && isEmpty(here);
+        return gap(here).filter(gap -> gap.certificates() || !awaitsUsers).map(gap -> line(here, gap));
+    }
+
+    private static String line(SiteState here, ProtectionGap gap) {
+        String effect = isEmpty(here) ? "" : "anybody can read all keys here";
+        if (here.record().getSource().getGuarded()) {
+            effect = isEmpty(here) ? "no keys are copied" : effect + ", and no more are copied";
+        }
+        return gap.describe(SOURCE, HERE) + (effect.isEmpty() ? "" : ", so " + effect) + ": " + steps(here, gap);
+    }
+
+    /** A site that keeps timelines has them from a source that can also hand out its users. */
+    private static String steps(SiteState here, ProtectionGap gap) {
+        SiteRecord record = here.record();
+        return gap.steps(
+                HERE,
+                record.getCopiesUsers()
+                        ? "let it copy the users: " + GRANT_ROOT
+                        : forUsers(here, record.getSource(), record.getTimelinesCount() > 0 && !record.getCopyFirst()));
+    }
+
+    /** @throws io.lockstep.node.error.KvException.Rejected SITE_REFUSED if this standby is less protected than its source */
+    public static void requireFitToLead(SiteState here) {
+        gap(here).ifPresent(gap -> {
+            throw RemoteSiteDescriptions.refusal(
+                    gap.describe(SOURCE, HERE) + ", so anybody could write here: " + steps(here, gap));
+        });
+    }
+
+    /** @throws io.lockstep.node.error.KvException.Rejected SITE_REFUSED if the source's keys need auth at this standby */
+    public static void requireMayDisableAuth(SiteState here) {
+        if (here.record().getRole() == SiteRecord.Role.FOLLOWS
+                && here.record().getSource().getProtection().getUsers()
+                && !here.record().getCopiesUsers()) {
+            throw RemoteSiteDescriptions.refusal("auth is enabled at the source, so anybody could read its keys here:"
+                    + " disable it there first, or start this site's members with --site-allow-open");
+        }
+    }
+
+    /**
+     * Returns the change by which a standby without users begins to copy those of its source, which has enabled auth
+     * since the link was made.
+     */
+    public static Optional<SetSite> adoptUsers(SiteState here, SiteState source, boolean hasUsers) {
+        SiteRecord record = here.record();
+        boolean isPossible = here.software() == SiteState.Software.CURRENT
+                && source.software().knowsTimelines()
+                && source.leads()
+                && !record.getPromoting();
+        boolean isNeeded = record.getSource().getGuarded()
+                && !record.getCopiesUsers()
+                && gap(here).filter(ProtectionGap::users).isPresent();
+        if (!isPossible || !isNeeded || hasUsers) {
+            return Optional.empty();
+        }
+        return Optional.of(here.change()
+                .setFollow(FollowSource.newBuilder()
+                        .setSource(record.getSource())
+                        .setEpoch(here.epoch())
+                        .setCopyFirst(record.getCopyFirst())
+                        .setTerms(here.terms().setCopiesUsers(true)))
+                .build());
+    }
+
+    /** Whether this site must end its watch, because the source's refusal of a call may mean that auth is on. */
+    public static boolean stopsFor(SiteState here, SiteProbeResult look) {
+        Protection own = here.protection();
+        boolean isGuarded = here.record().getSource().getGuarded() && !own.getUsers() && !own.getAllowsOpen();
+        return look.reach() == SiteProbeResult.Reachability.REFUSES
+                && (needsUsersFirst(here) || (isGuarded && look.why().contains("--site-user")));
     }
 
     /** Whether this site must accept no key while it can't copy the users. */
@@ -32,31 +185,5 @@ public final class StandbyAuthRules {
 
     private static boolean isEmpty(SiteState here) {
         return here.revision() <= TimelineLists.EMPTY;
-    }
-
-    /** Returns a warning if anybody can read the source's protected keys at this site. */
-    public static Optional<String> exposure(SiteState here, SiteState source) {
-        if (!source.fitness().getAuthEnabled() || here.fitness().getAuthEnabled()) {
-            return Optional.empty();
-        }
-        if (!here.record().getCopiesUsers()) {
-            return Optional.of(withOwnUsers(here, source));
-        }
-        return isEmpty(here)
-                ? Optional.empty()
-                : Optional.of(warning("it has not copied the users; if that lasts, " + GRANT_ROOT));
-    }
-
-    /** Returns the warning for a site without auth that does not copy the users of a source with auth. */
-    public static String withOwnUsers(SiteState here, SiteState source) {
-        return warning(
-                source.software().knowsTimelines()
-                        ? "enable it, or copy the users with "
-                                + SuggestedCliCommands.followWithUsers(here.site(), source.site())
-                        : "create the users at this site, and enable it");
-    }
-
-    private static String warning(String advice) {
-        return "auth is enabled at the source but not at this site, so anybody can read all keys here: " + advice;
     }
 }

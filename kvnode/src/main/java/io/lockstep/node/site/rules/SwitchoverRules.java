@@ -7,6 +7,7 @@ import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.log.SourceLease;
+import io.lockstep.proto.share.ProtectionGap;
 import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
@@ -55,7 +56,8 @@ public final class SwitchoverRules {
         }
         // The new epoch exceeds those of both sites, so that the successor can tell this switch from older ones.
         FollowSource.Builder follow = FollowSource.newBuilder()
-                .setSource(successor.site())
+                .setSource(successor.site().toBuilder()
+                        .setGuarded(successor.record().getSource().getGuarded()))
                 .setEpoch(Math.max(here.epoch(), successor.epoch()) + 1)
                 .setHandsOverShares(handsOverShares);
         if (here.software().knowsTimelines()) {
@@ -95,12 +97,13 @@ public final class SwitchoverRules {
                             + " can take over only " + fitness.getMaxLeases()
                             + ": revoke unused ones, or give its members as much memory as this site's");
         }
-        boolean isOpen = successor.software() != Software.OLD && !fitness.getAuthEnabled();
-        if (here.fitness().getAuthEnabled() && isOpen) {
-            throw RemoteSiteDescriptions.refusal(
-                    "auth is enabled at this site but not at " + successor.name() + ", so anybody could"
-                            + " write there: enable it there, or copy the users with "
-                            + SuggestedCliCommands.followWithUsers(successor.site(), here.site()));
+        if (successor.software() != Software.OLD) {
+            ProtectionGap.of(here.protection(), successor.protection()).ifPresent(gap -> {
+                String forUsers = ProtectionGap.CREATE_USERS + ", or copy this site's with "
+                        + SuggestedCliCommands.followWithUsers(successor.site(), here.site());
+                throw RemoteSiteDescriptions.refusal(gap.describe("this site", successor.name())
+                        + ", so anybody could write there: " + gap.steps("that site", forUsers));
+            });
         }
     }
 

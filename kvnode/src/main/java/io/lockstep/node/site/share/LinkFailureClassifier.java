@@ -30,6 +30,10 @@ final class LinkFailureClassifier {
         return of(Kind.REJECTED, name(peer) + " has sent a page of another prefix or site: " + CORRECT_ENDPOINTS);
     }
 
+    static LinkFailure ofExposure(Peer peer, String exposure) {
+        return of(Kind.REJECTED, "the link to " + name(peer) + " does not start, because " + exposure);
+    }
+
     static LinkFailure ofPull(Peer peer, Throwable failure) {
         String site = name(peer);
         if (KvException.causeOf(failure) instanceof IllegalArgumentException invalid) {

@@ -3,6 +3,7 @@ package io.lockstep.node.site.share;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;
 import java.util.List;
@@ -17,6 +18,9 @@ public interface LocalSharingNode {
 
     /** Returns the shared prefixes as of the newest view. Any thread may call. */
     List<Share> shares();
+
+    /** Returns how this member keeps strangers from its keys. */
+    Protection protection();
 
     /** Returns the request with this cluster's id and client URLs. */
     PullRequest introduced(PullRequest request);

@@ -2,7 +2,6 @@ package io.lockstep.node.site.share;
 
 import io.lockstep.node.site.source.EndpointDiscovery;
 import io.lockstep.node.site.source.SourceClient;
-import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.PullResponse;
@@ -46,7 +45,7 @@ final class PeerPullClient implements AutoCloseable {
     }
 
     /** @return fails with an {@link IllegalArgumentException} if an endpoint is invalid, otherwise with gRPC's status */
-    CompletableFuture<Page> pull(PullRequest request, int maxBytes) {
+    CompletableFuture<PullResponse> pull(PullRequest request, int maxBytes) {
         if (client == null) {
             try {
                 client = clients.apply(endpoints, received);
@@ -54,8 +53,7 @@ final class PeerPullClient implements AutoCloseable {
                 return CompletableFuture.failedFuture(e);
             }
         }
-        return client.download(SharesGrpc.getPullMethod(), request, TIMEOUT, maxBytes)
-                .thenApply(PullResponse::getPage);
+        return client.download(SharesGrpc.getPullMethod(), request, TIMEOUT, maxBytes);
     }
 
     /** Returns the endpoints that should replace the recorded ones; empty if those should stay. */

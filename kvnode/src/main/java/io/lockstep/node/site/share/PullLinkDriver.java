@@ -8,10 +8,13 @@ import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.share.PullRequest;
+import io.lockstep.proto.share.PullResponse;
 import io.lockstep.proto.share.Share;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +50,9 @@ final class PullLinkDriver implements AutoCloseable {
 
     /** Written by the share thread, read by any other. */
     private volatile LinkStatusSnapshot status;
+
+    /** What the peer has reported last. Written by the share thread, read by any other. */
+    private volatile @Nullable Protection peerProtection;
 
     /** @param clock measures the age of a request, which becomes the link's staleness bound */
     record Setup(LocalSharingNode node, Executor thread, StalenessBound clock, PageMemory memory, SiteAccess access) {}
@@ -125,10 +131,10 @@ final class PullLinkDriver implements AutoCloseable {
         List<String> detour = fallback.current();
         pullClient
                 .pull(setup.node().introduced(request), setup.memory().maxPageBytes(needsPermit))
-                .whenComplete((page, failure) -> later(nowNanos -> {
+                .whenComplete((response, failure) -> later(nowNanos -> {
                     hasUsedPermit = needsPermit;
                     if (failure == null) {
-                        onPage(page, detour, nowNanos);
+                        onResponse(response, detour, nowNanos);
                     } else if (!needsPermit && SourceClient.isTooLarge(failure)) {
                         needsPermit = true;
                         due = request;
@@ -137,6 +143,20 @@ final class PullLinkDriver implements AutoCloseable {
                         stateMachine.onPullFailed(failureOf(failure, nowNanos), nowNanos);
                     }
                 }));
+    }
+
+    /** A link that has never merged a page starts only between equally protected sites. A running one continues. */
+    private void onResponse(PullResponse response, List<String> detour, long nowNanos) {
+        peerProtection = response.hasProtection() ? response.getProtection() : null;
+        Optional<String> exposure = peer.getOrigin() == 0 && response.hasProtection()
+                ? PeerProtectionRules.exposure(setup.node().protection(), peer.getSite(), response.getProtection())
+                : Optional.empty();
+        if (exposure.isPresent()) {
+            needsPermit = false;
+            stateMachine.onPullFailed(LinkFailureClassifier.ofExposure(peer, exposure.get()), nowNanos);
+        } else {
+            onPage(response.getPage(), detour, nowNanos);
+        }
     }
 
     private void onPage(Page page, List<String> detour, long nowNanos) {
@@ -195,7 +215,11 @@ final class PullLinkDriver implements AutoCloseable {
 
     /** Any thread may call. */
     PeerLink status() {
-        return status.read(pullClient.receivedBytes());
+        PeerLink link = status.read(pullClient.receivedBytes());
+        Protection reported = peerProtection;
+        return reported == null
+                ? link
+                : link.toBuilder().setProtection(reported).build();
     }
 
     @Override

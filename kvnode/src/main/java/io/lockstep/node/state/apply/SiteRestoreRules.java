@@ -105,7 +105,10 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
         return SiteRecords.roleIndependentFields(now)
                 .setRole(Role.FOLLOWS)
                 .setEpoch(now.getEpoch())
-                .setSource(Site.newBuilder().setClusterId(sourceId).addAllEndpoints(endpoints))
+                .setSource(Site.newBuilder()
+                        .setClusterId(sourceId)
+                        .addAllEndpoints(endpoints)
+                        .setGuarded(true))
                 .build();
     }
 }

@@ -35,7 +35,8 @@ class StandbyPromotionTest {
                     0,
                     () -> new ClusterFeatureLevel(2, List.of()),
                     MaintenanceClock.SYSTEM,
-                    StandbyCapacityTest.withLeases(0)),
+                    StandbyCapacityTest.withLeases(0),
+                    new LocalSiteContext.Security(false, false, false)),
             node::acquire,
             this::propose,
             () -> {

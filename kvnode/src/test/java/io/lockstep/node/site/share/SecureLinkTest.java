@@ -22,6 +22,7 @@ import io.lockstep.node.config.TlsFiles;
 import io.lockstep.proto.share.PeerLink;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +73,9 @@ class SecureLinkTest {
                         Optional.of(certificate),
                         Optional.of(key),
                         Optional.of("peer"),
-                        Optional.of(directory.resolve("password"))))
+                        Optional.of(directory.resolve("password")),
+                        Duration.ZERO,
+                        name.equals("a"))) // only b has users
                 .build());
     }
 

@@ -7,6 +7,7 @@ import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;
 import java.util.ArrayList;
@@ -37,6 +38,11 @@ class ShareGarbageCollectionLoopTest implements LocalSharingNode {
     @Override
     public List<Share> shares() {
         return List.of(ADOPTING);
+    }
+
+    @Override
+    public Protection protection() {
+        return Protection.getDefaultInstance();
     }
 
     @Override

@@ -127,7 +127,10 @@ class SiteRestoreRulesTest {
     private static SiteRecord following(long clusterId) {
         return SiteRecord.newBuilder()
                 .setRole(SiteRecord.Role.FOLLOWS)
-                .setSource(Site.newBuilder().setClusterId(clusterId).addEndpoints(SOURCE))
+                .setSource(Site.newBuilder()
+                        .setClusterId(clusterId)
+                        .addEndpoints(SOURCE)
+                        .setGuarded(true))
                 .build();
     }
 }
