@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param certificates whether only the other site requires client certificates
  */
 public record ProtectionGap(boolean users, boolean certificates) {
-    /** The usual way to close a gap in users. */
-    public static final String CREATE_USERS = "create its users and run \"kv auth enable\"";
+    /** The usual way to close a gap in users. It has no quotes, or kv would add this site's endpoints to the command. */
+    public static final String CREATE_USERS = "create its users and run kv auth enable there";
 
     /** Returns the gap, unless the copy allows it. A site that does not report its certificates is not held to them. */
     public static Optional<ProtectionGap> of(Protection source, Protection copy) {

@@ -5,7 +5,6 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.AccessChangeLog;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
-import io.lockstep.node.site.rules.SiteProbeResult;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.site.source.SourceClient;
@@ -133,25 +132,6 @@ public record LocalSiteContext(
             return !view.permissions().userNames().isEmpty()
                     || !view.permissions().roleNames().isEmpty();
         }
-    }
-
-    /**
-     * Completes what is known of a source. An etcd and a release before 0.9.0 do not say whether they require client
-     * certificates, so they count as requiring one if this member has one for them.
-     */
-    SiteProbeResult withCertificates(SiteProbeResult look, SourceClient client) {
-        SiteState source = look.site();
-        if (source == null || source.protection().hasCertificates()) {
-            return look;
-        }
-        boolean requires =
-                setup.security().presentsCertificate() && client.endpointUrl().startsWith("https://");
-        SiteFitness fitness = source.fitness().toBuilder()
-                .setProtection(source.protection().toBuilder().setCertificates(requires))
-                .build();
-        return SiteProbeResult.at(
-                new SiteState(source.site(), source.revision(), source.record(), fitness, source.software()),
-                look.serves());
     }
 
     Software software() {

@@ -20,6 +20,7 @@ import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.RegisterSiteRequest;
 import io.lockstep.proto.site.Site;
@@ -60,7 +61,8 @@ public final class RoleChangeHandler {
         return others.withClient(
                 endpoints,
                 client -> SiteStatusProbe.probe(client, endpoints, ANSWER)
-                        .thenCompose(look -> follow(request, client, self.withCertificates(look, client), warn)));
+                        .thenCompose(new SourceProtectionProbe(self, client, Protection.getDefaultInstance())::complete)
+                        .thenCompose(look -> follow(request, client, look, warn)));
     }
 
     private CompletableFuture<SetSite> follow(

@@ -54,7 +54,8 @@ public final class SourceHistoryVerifier {
         }
         return SiteStatusProbe.probe(
                         client, SiteEndpoints.current(here.record().getSource()), SourceClient.ANSWER_TIMEOUT)
-                .thenApply(look -> self.withCertificates(look, client))
+                .thenCompose(new SourceProtectionProbe(
+                        self, client, here.record().getSource().getProtection())::complete)
                 .thenCompose(look -> {
                     SiteState source = look.site();
                     if (source == null) {

@@ -15,6 +15,7 @@ import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.site.source.StandbyRegistration;
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.time.Duration;
@@ -118,9 +119,7 @@ public final class SourceSitePoller {
                     .thenCompose(self::propose);
         }
         return others.probeSource(here.record(), ANSWER)
-                .thenApply(look -> others.client()
-                        .map(client -> self.withCertificates(look, client))
-                        .orElse(look))
+                .thenCompose(look -> withProtection(look, here))
                 .thenCompose(look -> others.probeAll(NextSourceSelector.candidates(here, look), ANSWER)
                         .thenApply(rest -> new OperatorAdvice(
                                 here, look, rest, follower.status().getNewestRevision())))
@@ -136,6 +135,13 @@ public final class SourceSitePoller {
                             .whenComplete((done, failure) -> checkAuth(advice.sourceProbe()))
                             .thenApply(done -> null);
                 });
+    }
+
+    private CompletableFuture<SiteProbeResult> withProtection(SiteProbeResult look, SiteState here) {
+        Protection known = here.record().getSource().getProtection();
+        return others.client()
+                .map(client -> new SourceProtectionProbe(self, client, known).complete(look))
+                .orElseGet(() -> CompletableFuture.completedFuture(look));
     }
 
     /** Whether another cluster may have responded. One that refuses this site's credentials does not show its id. */

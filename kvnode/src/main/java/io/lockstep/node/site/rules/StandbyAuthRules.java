@@ -25,6 +25,7 @@ public final class StandbyAuthRules {
     /** What the operator does if the source denies this site its users. */
     public static final String GRANT_ROOT = "give the user of --site-user or --site-cert the role root at the source";
 
+    private static final String CREATE_USERS = "create its users and run \"kv auth enable\"";
     private static final String SOURCE = "the source";
     private static final String HERE = "this site";
 
@@ -62,12 +63,11 @@ public final class StandbyAuthRules {
         return ProtectionGap.of(source.protection(), here.protection())
                 .map(gap -> willCopyUsers(here, request)
                         ? "auth is enabled at the source, so this site copies its users: log in here as you do there"
-                        : gap.describe(SOURCE, HERE) + ", so no keys are copied yet: "
-                                + gap.steps(HERE, ProtectionGap.CREATE_USERS));
+                        : gap.describe(SOURCE, HERE) + ", so no keys are copied yet: " + gap.steps(HERE, CREATE_USERS));
     }
 
     private static String forUsers(SiteState here, Site source, boolean canCopy) {
-        return ProtectionGap.CREATE_USERS
+        return CREATE_USERS
                 + (canCopy
                         ? ", or copy the source's with " + SuggestedCliCommands.followWithUsers(here.site(), source)
                         : "");

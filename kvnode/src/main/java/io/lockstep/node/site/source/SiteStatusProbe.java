@@ -4,8 +4,6 @@ import io.grpc.Status;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteProbeResult;
 import io.lockstep.node.site.rules.SiteState;
-import io.lockstep.proto.site.SiteFitness;
-import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.timeline.TermIdLists;
 import io.lockstep.proto.timeline.TimelineLists;
@@ -65,14 +63,12 @@ public final class SiteStatusProbe {
     private static CompletableFuture<SiteProbeResult> lookAtEtcd(
             SourceClient client, List<String> endpoints, Duration timeout) {
         return client.head(timeout)
-                .thenCompose(head -> EtcdAuthProbe.isEnabled(client, timeout)
-                        .thenApply(hasAuth -> new SiteState(
-                                RemoteSiteDescriptions.site(head.clusterId(), endpoints),
-                                head.revision(),
-                                SiteRecord.getDefaultInstance(),
-                                SiteFitness.newBuilder().setAuthEnabled(hasAuth).build(),
-                                SiteState.Software.ETCD)))
-                .handle((etcd, failure) -> failure != null ? failed(failure) : SiteProbeResult.at(etcd, true));
+                .handle((head, failure) -> failure != null
+                        ? failed(failure)
+                        : SiteProbeResult.at(
+                                RemoteSiteDescriptions.etcd(
+                                        RemoteSiteDescriptions.site(head.clusterId(), endpoints), head.revision()),
+                                true));
     }
 
     private static SiteProbeResult failed(Throwable failure) {
