@@ -8,6 +8,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.lockstep.node.boot.ports.TestPortAllocator;
+import io.lockstep.proto.host.ReconnectTimer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -13,6 +13,7 @@ import io.lockstep.node.base.tls.OutgoingTls;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.proto.host.GrpcChannelBuilders;
+import io.lockstep.proto.host.ReconnectTimer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -29,10 +30,6 @@ final class SourceEndpoint {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
     /** etcd treats overly frequent pings as abuse. */
     private static final long PING_SECONDS = 10;
-    /** The minimum time between forced reconnects. gRPC's own backoff grows to two minutes. */
-    private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** gRPC waits for ever for a server that accepts a connection and says nothing. With TLS, Netty waits this long. */
-    private static final long MAX_CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HostPort address;
     private final SiteAccess access;
@@ -46,9 +43,8 @@ final class SourceEndpoint {
     /** Whether the current channel's connection could also be made by BoringSSL. Written by event loops, read by callers. */
     private volatile boolean fitsNative;
 
-    private long reconnectedNanos;
-    /** When the channel was last seen connected or idle, or began afresh. */
-    private long connectingSinceNanos = System.nanoTime();
+    /** Whether the channel was asked for since its {@link ReconnectTimer} last checked. */
+    private boolean used;
 
     private boolean closed;
 
@@ -65,7 +61,7 @@ final class SourceEndpoint {
     }
 
     /**
-     * Returns the channel, opening it if necessary. If it is waiting to reconnect, its backoff is cut short.
+     * Returns the channel, opening it if necessary.
      *
      * @throws io.grpc.StatusRuntimeException if the client is closed, or the files for TLS can't be used
      */
@@ -81,24 +77,16 @@ final class SourceEndpoint {
             fitsNative = false;
             usable = open();
             replaceWith(usable);
-        } else if (usable.getState(false) == ConnectivityState.TRANSIENT_FAILURE
-                && System.nanoTime() - reconnectedNanos > RECONNECT_NANOS) {
-            reconnectedNanos = System.nanoTime();
-            usable.resetConnectBackoff();
+            new ReconnectTimer(usable, loops.any(), this::takeUsed, !address.tls()).start();
         }
-        endHangingAttempt(usable);
+        used = true;
         return usable;
     }
 
-    private void endHangingAttempt(ManagedChannel usable) {
-        ConnectivityState state = usable.getState(false);
-        long nowNanos = System.nanoTime();
-        if (state == ConnectivityState.READY || state == ConnectivityState.IDLE) {
-            connectingSinceNanos = nowNanos;
-        } else if (!address.tls() && nowNanos - connectingSinceNanos > MAX_CONNECTING_NANOS) {
-            connectingSinceNanos = nowNanos;
-            usable.enterIdle();
-        }
+    private synchronized boolean takeUsed() {
+        boolean was = used;
+        used = false;
+        return was;
     }
 
     /** Makes the next call look the name up again, and open a new connection. Open calls continue. */
