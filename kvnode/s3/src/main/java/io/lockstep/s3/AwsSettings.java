@@ -85,6 +85,6 @@ record AwsSettings(Map<String, String> variables, Supplier<ProfileFile> files) {
         if (!text.matches(S3Url.ENDPOINT)) {
             throw new SetupException(source + " is not a plain URL: write https://HOST or http://HOST:PORT");
         }
-        return URI.create(text);
+        return S3Url.endpoint(text);
     }
 }

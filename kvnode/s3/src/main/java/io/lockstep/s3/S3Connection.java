@@ -42,7 +42,7 @@ final class S3Connection implements AutoCloseable {
     S3Connection(S3Url url, AwsSettings settings, Duration silence) {
         this.url = url;
         this.settings = settings;
-        this.endpoint = url.option("endpoint").map(URI::create).or(() -> settings.endpoint("s3"));
+        this.endpoint = url.option("endpoint").map(S3Url::endpoint).or(() -> settings.endpoint("s3"));
         this.style =
                 url.option("addressing_style").or(settings::addressingStyle).orElse("auto");
         ProxyRoutePlanner routePlanner = new ProxyRoutePlanner(settings);

@@ -1,6 +1,7 @@
 package io.lockstep.s3;
 
 import com.google.common.base.Joiner;
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.text.ShellQuoting;
 import java.io.IOException;
 import java.net.URI;
@@ -16,7 +17,7 @@ import java.util.Optional;
  * @param prefix empty, or ends with a slash
  */
 record S3Url(String bucket, String prefix, Map<String, String> options) {
-    static final String ENDPOINT = "https?://[\\w.:\\[\\]-]+(/[\\w./-]*)?";
+    static final String ENDPOINT = "(https?://)?[\\w.:\\[\\]-]+(?<!:)(/[\\w./-]*)?";
     static final String STYLE = "auto|path|virtual";
 
     static S3Url parse(URI url) throws IOException {
@@ -30,6 +31,11 @@ record S3Url(String bucket, String prefix, Map<String, String> options) {
         parsed.require("endpoint", ENDPOINT, "is not a URL: write https://HOST or http://HOST:PORT");
         parsed.require("addressing_style", STYLE, "is unknown: write path or virtual");
         return parsed;
+    }
+
+    /** S3 always has a trust store, so an {@link #ENDPOINT} without a scheme means TLS. */
+    static URI endpoint(String text) {
+        return URI.create(TlsPolicy.resolve(text, true));
     }
 
     private static Map<String, String> options(URI url) throws IOException {

@@ -50,6 +50,7 @@ final class SettingsTest {
             AWS_PROFILE=section AWS_DEFAULT_PROFILE=plain                     |            | https://section.test
             AWS_PROFILE=section AWS_ENDPOINT_URL=http://all                   |            | http://all
             AWS_ENDPOINT_URL=http://all AWS_ENDPOINT_URL_S3=http://s3         | of-default | http://s3
+            AWS_ENDPOINT_URL=minio:9000                                       | of-default | https://minio:9000
             AWS_PROFILE=plain AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true        | of-plain   |
             """)
     void regionAndEndpoint_followTheOrderOfTheAwsCommand(String variables, String region, URI endpoint) {
