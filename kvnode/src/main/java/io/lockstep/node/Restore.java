@@ -26,9 +26,13 @@ public record Restore(
     /** Checks the arguments as {@code kv snapshot restore} checks its flags. */
     public Restore {
         BackupRestorer checked = new BackupRestorer(
-                name, directory, cluster, clusterToken, bumpRevisions, markCompacted, skipDigest, source);
+                name, directory, cluster, clusterToken, bumpRevisions, markCompacted, skipDigest, urls(source));
         cluster = checked.cluster();
-        source = checked.source();
+        source = List.copyOf(source);
+    }
+
+    private static List<String> urls(List<HostPort> addresses) {
+        return addresses.stream().map(HostPort::url).toList();
     }
 
     /** Describes the restore of a cluster that follows no other site. */
@@ -46,7 +50,7 @@ public record Restore(
     /** Restores the file, and returns the description of the backup. Blocks. */
     public BackupManifest from(Path file) throws IOException {
         return new BackupRestorer(
-                        name, directory, cluster, clusterToken, bumpRevisions, markCompacted, skipDigest, source)
+                        name, directory, cluster, clusterToken, bumpRevisions, markCompacted, skipDigest, urls(source))
                 .from(file);
     }
 }

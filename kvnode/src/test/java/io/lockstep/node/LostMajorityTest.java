@@ -258,7 +258,7 @@ class LostMajorityTest {
         nodes.found(Recovery.NONE, "source");
         Path file = BackupRestorerTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
         Map<String, HostPort> peers = Map.of("a", HostPort.parse("peers", nodes.url("a")));
-        List<HostPort> source = List.of(HostPort.parse("follow", nodes.url("unreachable")));
+        List<String> source = List.of(nodes.url("unreachable"));
         new BackupRestorer("a", nodes.directory("a"), peers, "token", 0, false, false, source).from(file);
 
         nodes.start(nodes.settings("a", "a").recovery(FORCE));

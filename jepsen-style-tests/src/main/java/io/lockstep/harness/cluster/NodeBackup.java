@@ -72,12 +72,10 @@ public record NodeBackup(int node, Path file, BackupManifest manifest) {
     public void restore(Cluster cluster, List<String> source) throws IOException {
         Map<String, HostPort> members = cluster.nodes().stream()
                 .collect(Collectors.toMap(cluster::name, each -> HostPort.parse("peer", cluster.peerUrl(each))));
-        List<HostPort> followed =
-                source.stream().map(url -> HostPort.parse("follow", url)).toList();
         String token = "restored-" + System.nanoTime();
         for (int each : cluster.nodes()) {
             cluster.wipe(each);
-            new BackupRestorer(cluster.name(each), cluster.data(each), members, token, 0, false, false, followed)
+            new BackupRestorer(cluster.name(each), cluster.data(each), members, token, 0, false, false, source)
                     .from(file);
         }
     }

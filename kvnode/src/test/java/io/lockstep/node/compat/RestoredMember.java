@@ -9,8 +9,8 @@ import io.lockstep.node.datadir.restore.BackupRestorer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Restores a cluster of one, and starts it in this JVM. */
 final class RestoredMember {
@@ -18,7 +18,15 @@ final class RestoredMember {
 
     static BackupRestorer into(Path directory, boolean skipDigest, HostPort... source) {
         Map<String, HostPort> cluster = Map.of("default", new HostPort("127.0.0.1", 2380, false));
-        return new BackupRestorer("default", directory, cluster, "token", 0, false, skipDigest, List.of(source));
+        return new BackupRestorer(
+                "default",
+                directory,
+                cluster,
+                "token",
+                0,
+                false,
+                skipDigest,
+                Stream.of(source).map(HostPort::url).toList());
     }
 
     static KvNode from(Path data, Path directory, HostPort... source) throws IOException {

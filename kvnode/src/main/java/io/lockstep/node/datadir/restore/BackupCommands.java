@@ -11,6 +11,7 @@ import io.lockstep.node.datadir.backup.ReadProgressListener;
 import io.lockstep.node.state.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.host.TlsPolicy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -291,8 +292,11 @@ public class BackupCommands {
             return markCompacted ? STANDARD_BUMP : 0;
         }
 
-        private static HostPort clientAddress(String endpoint) {
-            return HostPort.parse("follow", endpoint.contains("://") ? endpoint : "http://" + endpoint);
+        /** An address without a scheme is stored as it is, because the node's settings decide whether it means TLS. */
+        private static String clientAddress(String endpoint) {
+            return TlsPolicy.hasScheme(endpoint)
+                    ? HostPort.parse("follow", endpoint).url()
+                    : HostPort.parse("follow", "http://" + endpoint).authority();
         }
 
         /** The peer address for a single-member cluster: the advertised one, or else the one to listen on. */

@@ -43,7 +43,7 @@ public record BackupRestorer(
         long bumpRevisions,
         boolean markCompacted,
         boolean skipDigest,
-        List<HostPort> source) {
+        List<String> source) {
     public BackupRestorer {
         cluster = Map.copyOf(cluster);
         source = List.copyOf(source);
@@ -140,9 +140,8 @@ public record BackupRestorer(
 
     /** Unpacks the state, and gives it the id and the member list of the new cluster. */
     private void bootstrapState(byte[] digest, long skipped, StateRestorer.Unpacker unpacker) throws IOException {
-        List<String> sourceUrls = source.stream().map(HostPort::url).toList();
         String origin = HexFormat.of().formatHex(digest) + "+" + skipped
-                + (source.isEmpty() ? "" : "+" + String.join(",", sourceUrls));
+                + (source.isEmpty() ? "" : "+" + String.join(",", source));
         // The cluster id depends on the backup. So the new cluster refuses sessions of the old cluster, and members
         // that were restored from other data.
         Founding bootstrap = Founding.of(cluster, clusterToken, origin);
@@ -150,11 +149,7 @@ public record BackupRestorer(
                 DataDirEntry.STATE.in(directory),
                 unpacker,
                 new StateRestorer.Changes(
-                        bootstrap.clusterId(),
-                        FirstStartIdentity.recordsOf(bootstrap),
-                        skipped,
-                        skipped > 0,
-                        sourceUrls));
+                        bootstrap.clusterId(), FirstStartIdentity.recordsOf(bootstrap), skipped, skipped > 0, source));
         RestoreMarkerFile.write(directory, origin);
     }
 }

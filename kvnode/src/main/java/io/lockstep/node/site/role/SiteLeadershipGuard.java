@@ -9,6 +9,7 @@ import io.lockstep.node.site.rules.SiteLeaseFence;
 import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.apply.SiteRecords;
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -162,8 +164,13 @@ public final class SiteLeadershipGuard implements AutoCloseable {
         return new RemoteSitePoller(self, fence, site, others.clientOf(endpointsOf(site)));
     }
 
+    /** This site has followed its former source at those very endpoints. It has only discovered all others. */
+    private List<String> endpointsOf(Site site) {
+        return site.equals(others.record().getFormerSource()) ? callable(site) : others.usable(callable(site));
+    }
+
     /** The record also holds endpoints that another site has reported, and those may be invalid. */
-    private static List<String> endpointsOf(Site site) {
+    private static List<String> callable(Site site) {
         return SourceClient.callable(SiteEndpoints.current(site));
     }
 
@@ -185,6 +192,12 @@ public final class SiteLeadershipGuard implements AutoCloseable {
 
     /** Returns a line for the operator of a leading site, or an empty string if all is well. */
     public String problem() {
+        Optional<Site> skipped = skippedStandby();
+        if (skipped.isPresent() && !hasCompetingLeader()) {
+            return "this site can't check whether its standby has taken over: "
+                    + TlsPolicy.skipped(callable(skipped.get()))
+                    + "; let the standby's members advertise https:// URLs";
+        }
         Site standby = unconfirmed();
         if (standby != null) {
             return OperatorAdvice.ofFence(self.state(), standby);
@@ -194,6 +207,15 @@ public final class SiteLeadershipGuard implements AutoCloseable {
                 .max(Comparator.comparing(RemoteSitePoller.PollResult::leadsToo))
                 .map(RemoteSitePoller.PollResult::problem)
                 .orElse("");
+    }
+
+    private Optional<Site> skippedStandby() {
+        SiteRecord record = others.record();
+        return record.getStandbysList().stream()
+                .filter(standby -> record.getRole() == Role.LEADS)
+                .filter(standby ->
+                        endpointsOf(standby).isEmpty() && !callable(standby).isEmpty())
+                .findFirst();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lockstep.node.site.rules;
 
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.timeline.SiteEndpoints;
 
@@ -15,7 +16,7 @@ public final class SuggestedCliCommands {
     }
 
     public static String follow(Site at, Site source, boolean force) {
-        return command("follow " + RemoteSiteDescriptions.name(source) + (force ? " --force" : ""), at);
+        return command("follow " + urls(source) + (force ? " --force" : ""), at);
     }
 
     static String followElsewhere(Site at) {
@@ -23,7 +24,7 @@ public final class SuggestedCliCommands {
     }
 
     static String followWithUsers(Site at, Site source) {
-        return command("follow " + RemoteSiteDescriptions.name(source) + " --with-users", at);
+        return command("follow " + urls(source) + " --with-users", at);
     }
 
     static String switchTo(Site at) {
@@ -48,19 +49,23 @@ public final class SuggestedCliCommands {
     }
 
     static String recover(Site at) {
-        return "\"kv recover --endpoints " + RemoteSiteDescriptions.name(at) + "\"";
+        return "\"kv recover --endpoints " + urls(at) + "\"";
     }
 
     static String recover(Site at, Site leader) {
-        return "\"kv recover --endpoints " + RemoteSiteDescriptions.name(at) + " --other-endpoints "
-                + RemoteSiteDescriptions.name(leader) + "\"";
+        return "\"kv recover --endpoints " + urls(at) + " --other-endpoints " + urls(leader) + "\"";
     }
 
     static String finishUpgrade(Site at) {
-        return "\"kv upgrade finish --endpoints " + RemoteSiteDescriptions.name(at) + "\"";
+        return "\"kv upgrade finish --endpoints " + urls(at) + "\"";
     }
 
     private static String command(String words, Site at) {
-        return "\"kv site " + words + " --endpoints " + RemoteSiteDescriptions.name(at) + "\"";
+        return "\"kv site " + words + " --endpoints " + urls(at) + "\"";
+    }
+
+    /** A site may advertise URLs of both kinds, and a command that is copied must not choose plain text for the operator. */
+    private static String urls(Site site) {
+        return String.join(",", TlsPolicy.preferTls(SiteEndpoints.current(site)));
     }
 }

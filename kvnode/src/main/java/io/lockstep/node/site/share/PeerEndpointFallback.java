@@ -1,8 +1,9 @@
 package io.lockstep.node.site.share;
 
 import io.lockstep.node.config.SiteAccess;
-import io.lockstep.node.site.source.EndpointRules;
+import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.share.PeerRelocationRules;
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.share.Peer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,8 +15,7 @@ import java.util.stream.Stream;
  *
  * <p>The recorded endpoints come first, so a copy of the peer never captures a link that works. After they have failed,
  * each fallback gets one pull. The record changes only if a page from a fallback is merged, so endpoints that this site
- * can't reach never replace those that an operator has given. A link with TLS never tries endpoints without it, since it
- * would send its password there unencrypted.
+ * can't reach never replace those that an operator has given. {@link TlsPolicy} decides whether a fallback needs TLS.
  */
 final class PeerEndpointFallback {
     /** The fallbacks that are left to try in this round, at most three. */
@@ -52,16 +52,12 @@ final class PeerEndpointFallback {
     void onPeerGone(Peer peer, List<String> named) {
         if (!named.isEmpty() || !announced.isEmpty()) {
             Stream.of(named, announced, peer.getEarlierEndpointsList())
+                    .map(SourceClient.policy(access, peer.getEndpointsList())::usable)
                     .map(PeerRelocationRules::bounded)
                     .filter(place -> !place.isEmpty() && !place.equals(peer.getEndpointsList()))
-                    .filter(place -> usesTls(place) || EndpointRules.allowsPlainText(peer.getEndpointsList(), access))
                     .distinct()
                     .forEach(round::add);
         }
         announced = List.of();
-    }
-
-    private static boolean usesTls(List<String> endpoints) {
-        return !endpoints.isEmpty() && endpoints.stream().allMatch(url -> url.startsWith("https://"));
     }
 }

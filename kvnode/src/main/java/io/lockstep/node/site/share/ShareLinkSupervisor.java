@@ -130,15 +130,8 @@ public final class ShareLinkSupervisor implements AutoCloseable {
     }
 
     private PullLinkDriver open(Share share, Peer peer) {
-        AtomicBoolean hasWarned = new AtomicBoolean();
         PeerPullClient pullClient = new PeerPullClient(
-                (endpoints, received) -> {
-                    SourceClient client = new SourceClient(endpoints, access, loops, received);
-                    client.plaintextWarning()
-                            .filter(warning -> !hasWarned.getAndSet(true))
-                            .ifPresent(LOG::warn);
-                    return client;
-                },
+                (endpoints, received) -> new SourceClient(endpoints, access, loops, received),
                 new EndpointDiscovery(access, loops));
         return new PullLinkDriver(
                 new PullLinkDriver.Setup(node, this::execute, clock, pageMemory, access), pullClient, share, peer);

@@ -4,8 +4,8 @@ import com.google.common.net.InetAddresses;
 import io.lockstep.api.Member;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SiteAccess;
+import io.lockstep.proto.host.TlsPolicy;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * Decides how the endpoints of another site change when its members do. Pure.
  *
  * <ul>
- *   <li>A voter's client URL is added once the same cluster has responded there. It needs TLS, unless the operator has
- *       chosen plain text.
+ *   <li>A voter's client URL is added once the same cluster has responded there. {@link TlsPolicy} decides whether
+ *       it needs TLS.
  *   <li>An endpoint is dropped only if a member has given it up, the cluster no longer responds there, and every voter
  *       has another endpoint. So the address of a load balancer stays, even while it is down.
  *   <li>Nothing changes if no endpoint is a member's own address. The operator has then chosen a proxy or a tunnel, and
@@ -32,7 +32,7 @@ public final class EndpointRules {
     private final List<String> inUse;
     private final List<List<HostPort>> voters;
     private final Set<String> ofMembers;
-    private final boolean allowsPlainText;
+    private final TlsPolicy policy;
 
     /**
      * @param inUse valid endpoints
@@ -49,16 +49,7 @@ public final class EndpointRules {
         this.ofMembers = inUse.stream()
                 .filter(endpoint -> formerlyOfMembers.contains(endpoint) || isAdvertised(endpoint))
                 .collect(Collectors.toUnmodifiableSet());
-        this.allowsPlainText = allowsPlainText(inUse, access);
-    }
-
-    /** Whether a site with these endpoints may be called without TLS at an address that the operator did not give. */
-    public static boolean allowsPlainText(List<String> endpoints, SiteAccess access) {
-        boolean hasTlsSettings =
-                access.authorities().isPresent() || access.certificate().isPresent();
-        return endpoints.stream()
-                .map(endpoint -> endpoint.strip().toLowerCase(Locale.ROOT))
-                .allMatch(url -> hasTlsSettings ? url.startsWith("http://") : !url.startsWith("https://"));
+        this.policy = SourceClient.policy(access, inUse);
     }
 
     /** Returns the endpoints in use that members advertise, or once did. */
@@ -68,14 +59,17 @@ public final class EndpointRules {
 
     /** Returns the endpoints at which {@link #next} must know whether the cluster responds. */
     List<String> toCheck() {
-        return Stream.concat(unused(), inUse.stream().filter(this::isGivenUp)).toList();
+        Stream<String> givenUp = inUse.stream()
+                .filter(this::isGivenUp)
+                .filter(endpoint -> policy.dialed().contains(resolve(endpoint)));
+        return Stream.concat(unused(), givenUp).toList();
     }
 
     /** @param responds whether the same cluster responds at an endpoint of {@link #toCheck} */
     List<String> next(Predicate<String> responds) {
         List<String> all =
                 Stream.concat(inUse.stream(), unused().filter(responds)).toList();
-        List<HostPort> addresses = all.stream().map(SourceClient::address).toList();
+        List<HostPort> addresses = all.stream().map(this::address).toList();
         boolean hasAllVoters = !voters.isEmpty()
                 && voters.stream().allMatch(urls -> urls.stream().anyMatch(addresses::contains));
         return all.stream()
@@ -85,17 +79,24 @@ public final class EndpointRules {
     }
 
     private Stream<String> unused() {
-        List<HostPort> used = inUse.stream().map(SourceClient::address).toList();
+        List<HostPort> used = inUse.stream().map(this::address).toList();
         // A loopback address is the default of a member's settings, and would lead to this machine.
         boolean isLocal = used.stream().allMatch(EndpointRules::isLoopback);
-        return voters.stream()
+        List<String> advertised = voters.stream()
                 .flatMap(List::stream)
                 .filter(url -> !ofMembers.isEmpty() && !used.contains(url))
-                .filter(url -> url.tls() || allowsPlainText)
                 .filter(url -> !url.isAnyAddress() && (isLocal || !isLoopback(url)))
                 .map(HostPort::url)
-                .distinct()
-                .limit(MAX_ENDPOINTS);
+                .toList();
+        return policy.usable(advertised).stream().distinct().limit(MAX_ENDPOINTS);
+    }
+
+    private HostPort address(String endpoint) {
+        return SourceClient.address(resolve(endpoint));
+    }
+
+    private String resolve(String endpoint) {
+        return TlsPolicy.resolve(endpoint, policy.hasTlsSettings());
     }
 
     private boolean isGivenUp(String endpoint) {

@@ -5,8 +5,10 @@ import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteLeaseFence;
 import io.lockstep.node.site.rules.SiteProbeResult;
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.timeline.SiteEndpoints;
 import java.time.Duration;
 import java.util.List;
@@ -52,8 +54,8 @@ public final class RemoteSiteClients implements AutoCloseable {
         if (now == record) {
             return;
         }
-        List<String> endpoints = SiteEndpoints.current(now.getSource());
-        boolean sameSource = endpoints.equals(SiteEndpoints.current(record.getSource()));
+        List<String> endpoints = sourceEndpoints(now);
+        boolean sameSource = endpoints.equals(sourceEndpoints(record));
         if (now.getPromoting() && !record.getPromoting()) {
             promotingNanos = System.nanoTime();
         }
@@ -65,11 +67,30 @@ public final class RemoteSiteClients implements AutoCloseable {
         }
     }
 
+    /** A site follows at the addresses that it has accepted, but has only discovered those of a site that superseded it. */
+    private List<String> sourceEndpoints(SiteRecord of) {
+        List<String> endpoints = SiteEndpoints.current(of.getSource());
+        return of.getRole() == Role.FOLLOWS ? endpoints : usable(endpoints, of);
+    }
+
+    /** Returns the endpoints that this node may call, among those that another site has advertised or named. */
+    public List<String> usable(List<String> discovered) {
+        return usable(discovered, record);
+    }
+
+    private List<String> usable(List<String> discovered, SiteRecord of) {
+        if (of.getRole() == Role.FOLLOWS) {
+            return SourceClient.policy(access, of.getSource().getEndpointsList())
+                    .usable(discovered);
+        }
+        // No address of an operator shows whether TLS is wanted, so a password gets it wherever a site offers it.
+        return SourceClient.policy(access, List.of())
+                .usable(access.user().isPresent() ? TlsPolicy.preferTls(discovered) : discovered);
+    }
+
     private @Nullable SourceClient connect(List<String> endpoints) {
         try {
-            SourceClient source = clientOf(endpoints);
-            source.plaintextWarning().ifPresent(LOG::warn);
-            return source;
+            return clientOf(endpoints);
         } catch (IllegalArgumentException e) {
             LOG.error("the other site can't be asked: {}", e.getMessage());
             return null;
@@ -100,13 +121,26 @@ public final class RemoteSiteClients implements AutoCloseable {
 
     /** Asks the source for its state. */
     public CompletableFuture<SiteProbeResult> probeSource(SiteRecord known, Duration timeout) {
-        return client().map(source -> SiteStatusProbe.probe(source, SiteEndpoints.current(known.getSource()), timeout))
-                .orElseGet(() -> CompletableFuture.completedFuture(SiteProbeResult.NOBODY));
+        List<String> endpoints = SiteEndpoints.current(known.getSource());
+        return client().map(source -> SiteStatusProbe.probe(source, endpoints, timeout))
+                .orElseGet(() -> sourceEndpoints(known).isEmpty()
+                        ? skipped(endpoints)
+                        : CompletableFuture.completedFuture(SiteProbeResult.NOBODY));
     }
 
-    /** Asks any other site for its state. Fails as {@link #withClient} does. */
-    public CompletableFuture<SiteProbeResult> probe(List<String> endpoints, Duration timeout) {
-        return withClient(endpoints, other -> SiteStatusProbe.probe(other, endpoints, timeout));
+    /** Asks a site whose endpoints this one has discovered for its state. Fails as {@link #withClient} does. */
+    public CompletableFuture<SiteProbeResult> probe(List<String> discovered, Duration timeout) {
+        List<String> endpoints = usable(discovered);
+        return endpoints.isEmpty()
+                ? skipped(discovered)
+                : withClient(endpoints, other -> SiteStatusProbe.probe(other, endpoints, timeout));
+    }
+
+    private static CompletableFuture<SiteProbeResult> skipped(List<String> endpoints) {
+        return CompletableFuture.completedFuture(
+                endpoints.isEmpty()
+                        ? SiteProbeResult.NOBODY
+                        : new SiteProbeResult(SiteProbeResult.Reachability.SILENT, null, TlsPolicy.skipped(endpoints)));
     }
 
     /** Asks all these sites at once. The future never fails. */

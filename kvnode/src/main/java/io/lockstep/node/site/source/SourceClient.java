@@ -20,6 +20,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.range.PageHeader;
 import io.lockstep.proto.site.SiteRevisionRequest;
 import io.lockstep.proto.site.SiteStatusRequest;
@@ -81,7 +82,7 @@ public final class SourceClient implements AutoCloseable {
 
     /**
      * @param endpoints the other site's addresses: {@code http://host:port}, {@code https://host:port} or
-     *     {@code host:port}
+     *     {@code host:port}, which means TLS if this node has TLS settings for other sites
      * @param received counts the bytes received from the other site
      * @throws IllegalArgumentException if there is no endpoint, or one is invalid; the message names it
      */
@@ -89,12 +90,18 @@ public final class SourceClient implements AutoCloseable {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("the other site has no endpoints");
         }
-        this.endpoints = endpoints.stream()
+        this.endpoints = policy(access, endpoints).dialed().stream()
                 .map(text -> new SourceEndpoint(address(text), access, loops))
                 .toList();
         this.loops = loops;
         this.logIn = new SourceLogIn(access);
         this.options = CallOptions.DEFAULT.withStreamTracerFactory(new ReceivedBytesCounter(received));
+    }
+
+    /** @param given the endpoints that an operator gave for the other site */
+    public static TlsPolicy policy(SiteAccess access, List<String> given) {
+        return new TlsPolicy(
+                access.authorities().isPresent() || access.certificate().isPresent(), given);
     }
 
     /** Returns the endpoints that another site can call, without Unix sockets and invalid ones. */
@@ -105,7 +112,7 @@ public final class SourceClient implements AutoCloseable {
     }
 
     private static String withScheme(String endpoint) {
-        return endpoint.contains("://") ? endpoint : "http://" + endpoint;
+        return TlsPolicy.hasScheme(endpoint) ? endpoint : "http://" + endpoint;
     }
 
     /** @throws IllegalArgumentException if the endpoint is invalid; the message quotes it and lists the valid forms */

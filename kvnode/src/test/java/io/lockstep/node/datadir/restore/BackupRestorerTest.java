@@ -268,8 +268,7 @@ public class BackupRestorerTest {
     void follower_thatSkipsRevisions_isRefused() throws Exception {
         Map<String, HostPort> peers = peers(1);
 
-        assertThatThrownBy(
-                        () -> new BackupRestorer("r1", temp, peers, "t", 5, true, false, List.copyOf(peers.values())))
+        assertThatThrownBy(() -> new BackupRestorer("r1", temp, peers, "t", 5, true, false, List.of("source:2379")))
                 .hasMessageContaining("--follow and --bump-revision exclude each other");
     }
 
@@ -281,9 +280,7 @@ public class BackupRestorerTest {
             Path file = save(leader.channel(), temp.resolve("backup.db"));
             long missing = put(leader, "a", "2").getHeader().getRevision();
             Map<String, HostPort> peers = peers(1);
-            List<HostPort> clients = source.endpoints().stream()
-                    .map(endpoint -> HostPort.parse("follow", endpoint))
-                    .toList();
+            List<String> clients = source.endpoints();
 
             new BackupRestorer("r1", temp.resolve("r1"), peers, "restored", 0, false, false, clients).from(file);
 

@@ -19,6 +19,8 @@ final class FallbackTlsTest {
 
         fallback.onPeerGone(peer, List.of("https://b:1", "b:2"));
 
+        assertThat(fallback.current()).containsExactly("https://b:1");
+        fallback.onFallbackFailed();
         assertThat(fallback.current()).containsExactly("https://c:1");
         fallback.onFallbackFailed();
         assertThat(fallback.current()).isEmpty();

@@ -28,16 +28,16 @@ final class EndpointRulesTest {
 
     @Test
     void newAddress_isAddedOnlyIfTheClusterRespondsThere() {
-        assertThat(rules("a:1", "http://a:1", "http://b:1", "http://c:1").next("http://c:1"::equals))
-                .containsExactly("a:1", "http://c:1");
+        assertThat(rules("a:1", "http://a:1", "http://b:1", "http://c:1").next("c:1"::equals))
+                .containsExactly("a:1", "c:1");
     }
 
     @Test
     void oldAddress_isDroppedOnceItIsSilentAndEveryVoterIsKnown_butALoadBalancerNever() {
         EndpointRules rules = rules("balancer:1,old:1,a:1", "http://a:1", "http://b:1");
 
-        assertThat(rules.toCheck()).containsExactly("http://b:1", "old:1");
-        assertThat(rules.next("http://b:1"::equals)).containsExactly("balancer:1", "a:1", "http://b:1");
+        assertThat(rules.toCheck()).containsExactly("b:1", "old:1");
+        assertThat(rules.next("b:1"::equals)).containsExactly("balancer:1", "a:1", "b:1");
         assertThat(rules.next(endpoint -> true)).contains("old:1");
         assertThat(rules.next(endpoint -> false)).contains("old:1");
     }
@@ -52,11 +52,11 @@ final class EndpointRulesTest {
         String[] urls = {"https://a:1", "http://b:1", "https://c:1"};
         assertThat(rules("https://a:1", urls).toCheck()).containsExactly("https://c:1");
         assertThat(rules("http://proxy:1,https://a:1", urls).toCheck()).containsExactly("https://c:1");
-        assertThat(rules("a:1", urls).toCheck()).contains("http://b:1");
+        assertThat(rules("a:1", urls).toCheck()).contains("b:1");
 
         Optional<Path> ca = Optional.of(Files.createFile(folder.resolve("ca.crt")));
         access = new SiteAccess(ca, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
-        assertThat(rules("a:1", urls).toCheck()).doesNotContain("http://b:1");
+        assertThat(rules("a:1", urls).toCheck()).containsExactly("https://c:1");
         assertThat(rules("http://a:1", urls).toCheck()).contains("http://b:1");
     }
 
