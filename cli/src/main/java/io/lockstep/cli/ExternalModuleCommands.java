@@ -94,8 +94,8 @@ public final class ExternalModuleCommands {
     private static int example(CommandTable.Row command, String[] words, Console console) {
         List<String> rest = new ArrayList<>(List.of(words));
         String endpoints = takeLocalEndpoints(rest, console)
-                .orElseGet(() -> String.join(
-                        ",", new ConnectionOptions().endpoints(console).keySet()));
+                .orElseGet(() ->
+                        String.join(",", new ConnectionOptions().policy(console).given()));
         return line(command, console)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setDefaultValueProvider(option -> ofEnvironment(option, endpoints, console))

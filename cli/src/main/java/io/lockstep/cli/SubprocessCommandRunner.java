@@ -49,6 +49,7 @@ final class SubprocessCommandRunner {
                 !options.isLocal()
                         ? options.endpoints
                         : String.join(",", options.endpoints(console).keySet()));
+        put(environment, "LOCKSTEP_INSECURE_TRANSPORT", options.tls(console).isPresent() ? "false" : null);
         put(environment, "LOCKSTEP_CACERT", options.ca);
         put(environment, "LOCKSTEP_CERT", options.certificate);
         put(environment, "LOCKSTEP_KEY", options.key);

@@ -1,25 +1,30 @@
 package io.lockstep.client;
 
+import io.lockstep.proto.host.TlsPolicy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The client address of one member. It is written as {@code host:port}, {@code http://host:port} or
  * {@code https://host:port}. A unix socket is written as {@code unix:///path}, or with TLS as {@code unixs:///path}.
  *
+ * <p>{@code host:port} means TLS for a client that has {@link KvClientBuilder#tls TLS settings}, and plain text for any
+ * other.
+ *
  * @param host the host name or address, or the path of a unix socket
  * @param port the TCP port, or -1 for a unix socket
+ * @param hasScheme false for {@code host:port}, which leaves the choice of TLS to the client. {@link #equals} ignores it
  */
-public record Endpoint(String host, int port, boolean tls) {
+public record Endpoint(String host, int port, boolean tls, boolean hasScheme) {
     private static final int DEFAULT_PORT = 2379;
     private static final int UNIX_SOCKET = -1;
 
     public Endpoint {
+        hasScheme |= tls || port == UNIX_SOCKET;
         if (host.isEmpty()) {
             throw new IllegalArgumentException("the endpoint has no host");
         }
@@ -34,6 +39,11 @@ public record Endpoint(String host, int port, boolean tls) {
             throw new IllegalArgumentException("Java can't check a certificate for \"" + host
                     + "\", which has an underscore: use the address, or another name in the certificate");
         }
+    }
+
+    /** Creates an endpoint that uses TLS or plain text as {@code tls} says, whatever the client's settings are. */
+    public Endpoint(String host, int port, boolean tls) {
+        this(host, port, tls, true);
     }
 
     /** Whether {@link #host} is the path of a unix socket. */
@@ -60,18 +70,16 @@ public record Endpoint(String host, int port, boolean tls) {
         if (rest.contains("@") && !rest.startsWith("unix")) {
             throw bad("***" + rest.substring(rest.lastIndexOf('@')), "a user and a password can't be part of it");
         }
-        // Don't mistake "unix:2379" for a socket: it is the host "unix" with a port.
-        if (rest.startsWith("unix") && rest.matches("unixs?:(?!\\d+$).*")) {
+        if (TlsPolicy.isUnixSocket(rest)) {
             return unixSocket(rest);
         }
-        boolean tls = false;
+        boolean tls = TlsPolicy.isTls(rest);
         int scheme = rest.indexOf("://");
         if (scheme >= 0) {
             String name = rest.substring(0, scheme).toLowerCase(Locale.ROOT);
             if (!name.equals("http") && !name.equals("https")) {
                 throw bad(text, "the scheme " + name + " is not supported");
             }
-            tls = name.equals("https");
             rest = rest.substring(scheme + 3);
         }
         if (rest.endsWith("/")) {
@@ -98,7 +106,7 @@ public record Endpoint(String host, int port, boolean tls) {
                 throw bad(text, "the port " + number + " is not between 1 and 65535");
             }
         }
-        return new Endpoint(host, number, tls);
+        return new Endpoint(host, number, tls, scheme >= 0);
     }
 
     /** Parses a comma-separated list of endpoints. Surrounding spaces and empty entries are ignored. */
@@ -112,20 +120,12 @@ public record Endpoint(String host, int port, boolean tls) {
                 .toList();
     }
 
-    /** Returns the network endpoints of a valid comma-separated list that say neither http nor https. */
-    static Stream<Endpoint> withoutScheme(String text) {
-        return Arrays.stream(text.split(","))
-                .filter(each -> !each.isBlank() && !each.contains("://"))
-                .map(Endpoint::parse)
-                .filter(each -> !each.isUnixSocket());
-    }
-
     private static Endpoint unixSocket(String text) {
         String path = text.replaceFirst("unixs?:(//)?", "");
         if (path.isEmpty()) {
             throw bad(text, "it has no path");
         }
-        return new Endpoint(path, UNIX_SOCKET, text.startsWith("unixs"));
+        return new Endpoint(path, UNIX_SOCKET, TlsPolicy.isTls(text));
     }
 
     private static IllegalArgumentException bad(String text, String why) {
@@ -147,9 +147,9 @@ public record Endpoint(String host, int port, boolean tls) {
         return 31 * (31 * host.hashCode() + port) + Boolean.hashCode(tls);
     }
 
-    /** Returns the URL with its scheme, like {@code https://host:port}. */
-    String url() {
-        return isUnixSocket() ? toString() : (tls ? "https://" : "http://") + this;
+    /** Returns the text that {@link #parse} takes: {@code https://host:port}, or {@code host:port} without a scheme. */
+    public String url() {
+        return isUnixSocket() || !hasScheme ? toString() : (tls ? "https://" : "http://") + this;
     }
 
     /** Returns {@code host:port}, with brackets around an IPv6 address, or the URL of a unix socket. */

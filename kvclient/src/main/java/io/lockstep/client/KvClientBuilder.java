@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
-import io.lockstep.client.internal.call.ApiMisuseWarning;
 import io.lockstep.client.internal.call.CallbackExecutors;
 import io.lockstep.client.internal.call.DurationClamp;
 import io.lockstep.client.internal.call.EndpointBalancer;
 import io.lockstep.client.internal.call.EndpointChannel;
+import io.lockstep.client.internal.call.EndpointPolicy;
 import io.lockstep.client.internal.call.EventLoop;
 import io.lockstep.client.internal.call.GrpcChannelFactory;
 import io.lockstep.client.internal.call.NumberedWriteRouter;
@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
@@ -35,7 +34,6 @@ public final class KvClientBuilder {
     private static final Duration MIN_KEEP_ALIVE = Duration.ofSeconds(5);
 
     private List<Endpoint> endpoints = List.of();
-    private List<Endpoint> withoutScheme = List.of();
     private Duration timeout = DEFAULT_TIMEOUT;
     private Duration keepAlive = DEFAULT_KEEP_ALIVE;
     private Duration leaseTtl = DEFAULT_LEASE_TTL;
@@ -55,7 +53,7 @@ public final class KvClientBuilder {
 
     /**
      * Sets the members' client addresses: {@code host:port}, {@code http://...} or {@code https://...}. One string may
-     * hold several, separated by commas. Duplicates are ignored.
+     * hold several, separated by commas. Duplicates are ignored. {@code host:port} means TLS if {@link #tls} is set.
      *
      * <p>Writes and linearizable reads use the first endpoint until it fails, then the next. Reads that a member may
      * answer by itself (stale, bounded, at least a revision, or in a session) go to the nearest endpoint.
@@ -74,18 +72,13 @@ public final class KvClientBuilder {
                         ? Stream.of(parsed)
                         : Endpoint.parseAll(each.toString()).stream())
                 .toList();
-        endpoints(all);
-        withoutScheme = endpoints.stream()
-                .flatMap(each -> each instanceof Endpoint ? Stream.empty() : Endpoint.withoutScheme(each.toString()))
-                .toList();
-        return this;
+        return endpoints(all);
     }
 
     /** Like {@link #endpoints(String...)}, for endpoints that are parsed already. */
     public KvClientBuilder endpoints(List<Endpoint> endpoints) {
         requireNonNull(endpoints, "endpoints");
-        this.endpoints = List.copyOf(new LinkedHashSet<>(endpoints));
-        withoutScheme = List.of();
+        this.endpoints = List.copyOf(endpoints);
         return this;
     }
 
@@ -176,11 +169,12 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Sets the certificates for {@code https} endpoints. The default is the JVM's trust store, without a client
-     * certificate. New connections use the files as they are at that time, so a renewed certificate needs no restart.
+     * Turns TLS on for all endpoints except {@code http://} and {@code unix://} ones, and sets the certificates. New
+     * connections use the files as they are at that time, so a renewed certificate needs no restart. Without this setting,
+     * only {@code https://} and {@code unixs://} endpoints use TLS, with the JVM's trust store and no client certificate.
      *
-     * <p>Other endpoints are not encrypted, so the client logs a warning if one was written without a scheme. With
-     * {@link #credentials}, {@link #build} refuses such an endpoint, because the password would be readable.
+     * <p>A client with TLS refuses to call a member in plain text, unless that member is one of its endpoints, or all
+     * its endpoints begin with {@code http://}.
      */
     public KvClientBuilder tls(ClientTls tls) {
         this.tls = tls;
@@ -217,8 +211,7 @@ public final class KvClientBuilder {
     /**
      * Creates the client, without connecting.
      *
-     * @throws IllegalArgumentException if there is no endpoint, if a TLS file can't be used, or if there are TLS settings
-     *     and a password for an endpoint without a scheme
+     * @throws IllegalArgumentException if there is no endpoint, or if a TLS file can't be used
      */
     public KvClient build() {
         if (endpoints.isEmpty() == channels.isEmpty()) {
@@ -227,15 +220,16 @@ public final class KvClientBuilder {
                             ? "a client needs at least one endpoint, such as localhost:2379"
                             : "both endpoints and channels are set: give only one of them");
         }
-        checkSchemes();
+        EndpointPolicy policy = EndpointPolicy.of(tls != null, endpoints);
         CallbackExecutors callbacks = new CallbackExecutors(callbackExecutor);
         EventLoop eventLoop = EventLoop.start(ioThreads, nativeTransport);
         try {
             GrpcChannelFactory channelFactory = new GrpcChannelFactory(eventLoop, callbacks.blocking(), keepAlive, tls);
             // The next client of this builder may have other endpoints, so each client logs in by itself.
             TokenAuthenticator own = authenticator == null ? null : authenticator.withoutToken();
-            List<EndpointChannel> endpointChannels = endpointChannels(channelFactory, own);
-            EndpointBalancer all = new EndpointBalancer(endpointChannels, channelFactory, eventLoop, limits, own);
+            List<EndpointChannel> endpointChannels = endpointChannels(policy.given(), channelFactory, own);
+            EndpointBalancer all =
+                    new EndpointBalancer(endpointChannels, policy, channelFactory, eventLoop, limits, own);
             NumberedWriteRouter writers =
                     new NumberedWriteRouter(all, numberedWrites == null ? interceptors.isEmpty() : numberedWrites);
             RpcCaller caller =
@@ -249,19 +243,6 @@ public final class KvClientBuilder {
             callbacks.close();
             throw badTls;
         }
-    }
-
-    private void checkSchemes() {
-        if (tls == null || withoutScheme.isEmpty()) {
-            return;
-        }
-        Endpoint first = withoutScheme.get(0);
-        if (authenticator != null) {
-            throw new IllegalArgumentException("TLS is set, but the password would go to " + withoutScheme
-                    + " in plain text: write https://" + first + ", or http://" + first + " to accept that");
-        }
-        ApiMisuseWarning.TLS_UNUSED.report(() ->
-                "TLS is set, but the connections to " + withoutScheme + " are not encrypted: write https://" + first);
     }
 
     /**
@@ -288,13 +269,13 @@ public final class KvClientBuilder {
     }
 
     private List<EndpointChannel> endpointChannels(
-            GrpcChannelFactory channelFactory, @Nullable TokenAuthenticator own) {
+            List<Endpoint> members, GrpcChannelFactory channelFactory, @Nullable TokenAuthenticator own) {
         List<ClientInterceptor> all = new ArrayList<>(interceptors);
         if (own != null) {
             all.add(own);
         }
         if (channels.isEmpty()) {
-            return endpoints.stream()
+            return members.stream()
                     .map(endpoint -> new EndpointChannel(endpoint, channelFactory, all))
                     .toList();
         }

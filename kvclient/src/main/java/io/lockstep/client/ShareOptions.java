@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.SharedPrefix.Rule;
+import io.lockstep.client.internal.call.EndpointPolicy;
 import io.lockstep.client.internal.share.ShareSetupRequest;
 import java.time.Duration;
 import java.util.List;
@@ -108,16 +109,14 @@ public final class ShareOptions {
         return saver;
     }
 
-    ShareSetupRequest setupRequest(ByteString prefix) {
+    ShareSetupRequest setupRequest(ByteString prefix, EndpointPolicy policy) {
         return new ShareSetupRequest(
                 prefix,
                 rule == null ? null : rule.wire(),
                 retention == null ? 0 : retention.toMillis(),
                 existingKeys,
-                new ShareSetupRequest.Side(
-                        name, endpoints.stream().map(Endpoint::url).toList()),
-                new ShareSetupRequest.Side(
-                        theirName, theirEndpoints.stream().map(Endpoint::url).toList()),
+                new ShareSetupRequest.Side(name, policy.urls(endpoints)),
+                new ShareSetupRequest.Side(theirName, policy.urls(theirEndpoints)),
                 timeout);
     }
 

@@ -61,7 +61,7 @@ public final class Shares {
      */
     public CompletableFuture<SharedPrefix> share(String prefix, KvClient other, ShareOptions options) {
         requireNonNull(prefix, "prefix");
-        SharedPrefixSetup setup = new SharedPrefixSetup(options.setupRequest(ByteString.copyFromUtf8(prefix)), entry());
+        SharedPrefixSetup setup = setup(prefix, options);
         return caller.forUser(Futures.map(setup.connect(other.shares().entry(), options.saver()), SharedPrefix::of));
     }
 
@@ -73,8 +73,15 @@ public final class Shares {
      */
     public CompletableFuture<SharedPrefix> change(String prefix, ShareOptions options) {
         requireNonNull(prefix, "prefix");
-        SharedPrefixSetup setup = new SharedPrefixSetup(options.setupRequest(ByteString.copyFromUtf8(prefix)), entry());
+        SharedPrefixSetup setup = setup(prefix, options);
         return caller.forUser(Futures.map(setup.changeSettings(), SharedPrefix::of));
+    }
+
+    private SharedPrefixSetup setup(String prefix, ShareOptions options) {
+        return new SharedPrefixSetup(
+                options.setupRequest(
+                        ByteString.copyFromUtf8(prefix), caller.balancer().policy()),
+                entry());
     }
 
     private SharedPrefixSetup.Entry entry() {

@@ -163,7 +163,8 @@ public final class Sites {
     /**
      * Makes this site a standby, which refuses writes. Its source may be a plain etcd.
      *
-     * @param source the client addresses of the source's members, as this site's members reach them
+     * @param source the client addresses of the source's members, as this site's members reach them.
+     *     {@code host:port} means TLS if this client or those members have TLS settings
      * @param force follow even if this site has its own keys; keys that the source lacks are deleted
      */
     public CompletableFuture<SiteStatus> follow(List<Endpoint> source, boolean force) {
@@ -182,7 +183,7 @@ public final class Sites {
     private CompletableFuture<SiteStatus> followInner(List<Endpoint> source, Set<FollowOption> options) {
         boolean keeps = options.contains(FollowOption.KEEP_CHANGES);
         FollowSiteRequest.Builder request = FollowSiteRequest.newBuilder()
-                .addAllEndpoints(source.stream().map(Endpoint::url).toList())
+                .addAllEndpoints(caller.balancer().policy().urls(source))
                 .setKeepChanges(keeps)
                 .setForce(options.contains(FollowOption.FORCE) && !keeps);
         if (options.contains(FollowOption.WITH_USERS) || options.contains(FollowOption.OWN_USERS)) {

@@ -119,9 +119,9 @@ final class ConnectionTest {
     @Test
     void endpoints_asPeopleTypeThem_areSplit() {
         assertThat(endpoints(KvClient.builder().endpoints(" a:1, b:2 ,", "c:3,,a:1")))
-                .containsExactly("http://a:1", "http://b:2", "http://c:3");
+                .containsExactly("a:1", "b:2", "c:3");
         assertThat(endpoints(KvClient.builder().endpoints(List.of("a:1,b:2", "unix:///c"))))
-                .containsExactly("http://a:1", "http://b:2", "unix:///c");
+                .containsExactly("a:1", "b:2", "unix:///c");
         assertThat(endpoints(KvClient.builder()
                         .endpoints(List.of(URI.create("https://a:1"), Endpoint.parse("https://b:2")))))
                 .containsExactly("https://a:1", "https://b:2");

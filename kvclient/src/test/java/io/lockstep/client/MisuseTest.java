@@ -1,12 +1,10 @@
 package io.lockstep.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.embedded.EmbeddedCluster;
-import java.nio.CharBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,34 +56,6 @@ final class MisuseTest extends WithCompetingClients {
 
         assertThat(messages()).hasSize(2).allMatch(text -> text.contains("ask for \"config/greeting\""));
         assertThat(logged.get(1).getLevel()).isEqualTo(Level.FINE);
-    }
-
-    @Test
-    void tls_forAnEndpointWithoutAScheme_isReported() {
-        KvClientBuilder builder = KvClient.builder().endpoints("a:1");
-        builder.build().close();
-        builder.tls(ClientTls.systemTrust());
-        builder.endpoints(List.of(Endpoint.parse("a:1"))).build().close();
-        builder.endpoints("https://a:1, http://b:2", "unix:socket").build().close();
-        assertThat(logged).isEmpty();
-
-        builder.endpoints("https://a:1, b:2,").build().close();
-
-        assertThat(messages()).singleElement().asString().endsWith("[b:2] are not encrypted: write https://b:2");
-    }
-
-    @Test
-    void tlsAndAPassword_forAnEndpointWithoutAScheme_areRefused() {
-        KvClientBuilder builder = KvClient.builder().credentials("ann", "tulip");
-        builder.endpoints("a:1").build().close();
-        builder.tls(ClientTls.systemTrust());
-        builder.endpoints("https://a:1, http://b:2", "unix:socket").build().close();
-
-        for (Object list : List.of("https://a:1, b:2", CharBuffer.wrap("b:2"))) {
-            assertThatIllegalArgumentException()
-                    .isThrownBy(builder.endpoints(List.of(list))::build)
-                    .withMessageEndingWith("[b:2] in plain text: write https://b:2, or http://b:2 to accept that");
-        }
     }
 
     @Test

@@ -59,13 +59,14 @@ public abstract sealed class EndpointCommand extends ClientCommand {
         });
         return answers.stream()
                 .map(CompletableFuture::join)
-                .map(answer -> explain(answer, Objects.requireNonNull(targets.get(answer.endpoint()))))
+                .map(answer -> explain(client, answer, Objects.requireNonNull(targets.get(answer.endpoint()))))
                 .toList();
     }
 
     /** Asks a server why it has refused a call. One that was silent for most of the timeout is not asked again. */
-    private <A> Answer<A> explain(Answer<A> answer, Endpoint endpoint) {
+    private <A> Answer<A> explain(KvClient client, Answer<A> answer, Endpoint endpoint) {
         boolean wasRefused = answer.message() == null
+                && !MemberNamesAndEndpoints.isSkipped(client, endpoint)
                 && answer.tookNanos() < 0.9 * connection.timeout(console()).toNanos();
         return wasRefused && new CatchUpCheck(connection, console()).isCatchingUp(endpoint)
                 ? new Answer<>(answer.endpoint(), null, CatchUpCheck.EXPLANATION, answer.tookNanos())

@@ -18,6 +18,7 @@ import io.lockstep.client.KvClient;
 import io.lockstep.client.SharedPrefix;
 import io.lockstep.client.SharedPrefix.Peer;
 import io.lockstep.client.SiteStatus.Link;
+import io.lockstep.proto.host.TlsPolicy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,7 +117,12 @@ final class LagCommand implements Callable<Integer> {
     private Map<String, Endpoint> members(KvClient client) {
         Map<String, Endpoint> found = new LinkedHashMap<>();
         try {
-            MemberNamesAndEndpoints.of(client).values().forEach(endpoint -> found.put(endpoint.toString(), endpoint));
+            for (Endpoint member : MemberNamesAndEndpoints.of(client).values()) {
+                found.put(member.toString(), member);
+                if (MemberNamesAndEndpoints.isSkipped(client, member)) {
+                    console.note("kv: " + TlsPolicy.skipped(List.of(member.url())));
+                }
+            }
         } catch (ClientException failed) {
             if (ErrorExplainer.isAuthFailure(failed)) {
                 throw new CommandFailed(ErrorExplainer.failure(

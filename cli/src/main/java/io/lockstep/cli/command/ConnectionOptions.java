@@ -10,6 +10,7 @@ import io.lockstep.client.KvClient;
 import io.lockstep.client.KvClientBuilder;
 import io.lockstep.client.RetryPolicy;
 import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.host.TlsPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,11 +131,17 @@ public final class ConnectionOptions {
         }
     }
 
-    /** With TLS files given, a plain {@code host:port} means https, as for etcdctl. */
     private Endpoint parse(Console console, String text) {
-        Endpoint endpoint = Endpoint.parse(text);
-        boolean secure = !text.contains("://") && tls(console).isPresent();
-        return secure ? new Endpoint(endpoint.host(), endpoint.port(), true) : endpoint;
+        // The first call makes an error quote the text as it was written.
+        return Endpoint.parse(
+                TlsPolicy.resolve(Endpoint.parse(text).url(), tls(console).isPresent()));
+    }
+
+    /** Returns the policy for the addresses that a command discovers. */
+    public TlsPolicy policy(Console console) {
+        return new TlsPolicy(
+                tls(console).isPresent(),
+                endpoints(console).values().stream().map(Endpoint::url).toList());
     }
 
     /** Fills in missing options from the shell. A command that names its own user does not inherit the password. */

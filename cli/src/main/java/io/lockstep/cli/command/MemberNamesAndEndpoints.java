@@ -6,6 +6,7 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
+import io.lockstep.proto.host.TlsPolicy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,10 +43,32 @@ public final class MemberNamesAndEndpoints {
     public static Map<String, Endpoint> of(KvClient client) {
         Map<String, Endpoint> members = new LinkedHashMap<>();
         for (Member member : list(client)) {
-            for (String url : member.getClientURLsList()) {
+            for (String url : urls(client, member)) {
                 members.put(url, Endpoint.parse(url));
             }
         }
         return members;
+    }
+
+    /**
+     * Returns the member's URLs that the client may call. If there is none, it returns all of them: the client refuses
+     * those calls and says why, so that a command does not overlook the member.
+     */
+    public static List<String> urls(KvClient client, Member member) {
+        List<String> allowed = member.getClientURLsList().stream()
+                .filter(policy(client)::allows)
+                .toList();
+        return allowed.isEmpty() ? member.getClientURLsList() : allowed;
+    }
+
+    /** Whether the client refuses to call this member, because the call would be plain text. */
+    public static boolean isSkipped(KvClient client, Endpoint member) {
+        return !policy(client).allows(member.url());
+    }
+
+    /** The client has applied its TLS settings to its endpoints already. */
+    private static TlsPolicy policy(KvClient client) {
+        return new TlsPolicy(
+                false, client.endpoints().stream().map(Endpoint::url).toList());
     }
 }

@@ -1,7 +1,11 @@
 package io.lockstep.cli.command;
 
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Site;
+import io.lockstep.proto.host.TlsPolicy;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -32,16 +36,44 @@ public class OtherSiteLogInOptions {
     @Nullable
     String key;
 
-    /** Returns the URLs of a site, as {@code --endpoints} takes them. */
-    public static String endpoints(Site site) {
-        return site.endpoints().stream()
-                .map(endpoint -> (endpoint.tls() ? "https://" : "http://") + endpoint)
-                .collect(Collectors.joining(","));
+    /** Returns the endpoints as {@code --endpoints} takes them. */
+    public static String urls(List<Endpoint> endpoints) {
+        return endpoints.stream().map(Endpoint::url).collect(Collectors.joining(","));
     }
 
-    /** Connects to a site that is listed in this site's status. */
+    /** Returns the endpoints that the command may use, among those that a site has stored for another one. */
+    public List<Endpoint> usable(List<Endpoint> stored, ConnectionOptions here, Console console) {
+        TlsPolicy policy = hasOwnFiles() ? new TlsPolicy(true, List.of()) : here.policy(console);
+        return policy.usable(stored.stream().map(Endpoint::url).toList()).stream()
+                .map(Endpoint::parse)
+                .toList();
+    }
+
+    /** Says why none of these endpoints is {@link #usable}. */
+    public static String skipped(List<Endpoint> stored) {
+        return TlsPolicy.skipped(stored.stream().map(Endpoint::url).toList());
+    }
+
+    /**
+     * Connects to a site that is listed in this site's status.
+     *
+     * @throws CommandFailed if all its endpoints would be plain text
+     */
     public KvClient open(Site other, ConnectionOptions connection, Console console) {
-        return open(endpoints(other), connection, console);
+        List<Endpoint> usable = usable(other.endpoints(), connection, console);
+        if (usable.isEmpty() && !other.endpoints().isEmpty()) {
+            throw new CommandFailed(skipped(other.endpoints()) + remedy());
+        }
+        return open(urls(usable), connection, console);
+    }
+
+    /** Returns the end of the error for a site that has no usable endpoint. */
+    String remedy() {
+        return "";
+    }
+
+    private boolean hasOwnFiles() {
+        return ca != null || certificate != null || key != null;
     }
 
     /** Connects to these endpoints. */
@@ -55,7 +87,7 @@ public class OtherSiteLogInOptions {
         there.endpoints = where;
         there.timeout = here.timeout;
         there.etcdctl.inherit(here.etcdctl);
-        boolean ownFiles = ca != null || certificate != null || key != null;
+        boolean ownFiles = hasOwnFiles();
         there.ca = ownFiles ? ca : here.ca;
         there.certificate = ownFiles ? certificate : here.certificate;
         there.key = ownFiles ? key : here.key;

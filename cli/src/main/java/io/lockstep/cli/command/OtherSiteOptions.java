@@ -18,7 +18,12 @@ public final class OtherSiteOptions extends OtherSiteLogInOptions {
 
     /** Connects to {@code --other-endpoints}, or else to this site's source, successor or only standby. */
     public KvClient open(SiteStatus here, ConnectionOptions connection, Console console) {
-        return open(endpoints == null ? endpoints(known(here)) : endpoints, connection, console);
+        return endpoints == null ? open(known(here), connection, console) : open(endpoints, connection, console);
+    }
+
+    @Override
+    String remedy() {
+        return ": give the other site's addresses with --other-endpoints";
     }
 
     private static Site known(SiteStatus here) {

@@ -85,13 +85,18 @@ final class ClusterOptions {
                 () -> new CommandFailed("no node leads: see " + local.site().command("status") + ", or name a node"))));
     }
 
-    /** Returns a readiness check that logs in as the user from the environment, if there is one. */
+    /**
+     * Returns a readiness check that logs in as the user from the environment, if there is one. A local node
+     * has no TLS, so it does not get a password that comes with TLS settings.
+     */
     static ReadinessCheck readiness(LocalCluster cluster, Console console) {
+        ConnectionOptions connection = new ConnectionOptions();
         return new ReadinessCheck(
                 cluster,
-                client -> new ConnectionOptions()
+                client -> connection
                         .logInUser(console)
-                        .filter(who -> who.given().isPresent())
+                        .filter(who -> who.given().isPresent()
+                                && connection.tls(console).isEmpty())
                         .map(who -> client.credentials(who.name(), who.given().orElseThrow()))
                         .orElse(client));
     }

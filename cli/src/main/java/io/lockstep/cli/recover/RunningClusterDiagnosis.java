@@ -8,6 +8,7 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.cli.command.SitesServiceProbe;
 import io.lockstep.cli.local.LocalCluster;
 import io.lockstep.cli.output.ControlCharEscaper;
@@ -21,6 +22,7 @@ import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
+import io.lockstep.proto.host.TlsPolicy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -94,6 +96,10 @@ record RunningClusterDiagnosis(RecoverCommand command, KvClient client) {
 
     /** A member has no name until its first start, so a node of {@code kv up} is found by its address. */
     private String adviceFor(Member silent) {
+        if (endpointOf(silent).filter(this::isSkipped).isPresent()) {
+            return named(silent) + " was not checked: "
+                    + ControlCharEscaper.line(TlsPolicy.skipped(silent.getClientURLsList()));
+        }
         if (endpointOf(silent).filter(this::isCatchingUp).isPresent()) {
             return named(silent) + " is catching up: wait for it";
         }
@@ -151,6 +157,10 @@ record RunningClusterDiagnosis(RecoverCommand command, KvClient client) {
                 .isPresent();
     }
 
+    private boolean isSkipped(Endpoint member) {
+        return MemberNamesAndEndpoints.isSkipped(client, member);
+    }
+
     private boolean isCatchingUp(Endpoint member) {
         return new CatchUpCheck(command.connection, command.console()).isCatchingUp(member);
     }
@@ -159,9 +169,11 @@ record RunningClusterDiagnosis(RecoverCommand command, KvClient client) {
         return endpointOf(member).flatMap(this::header);
     }
 
-    private static Optional<Endpoint> endpointOf(Member member) {
+    private Optional<Endpoint> endpointOf(Member member) {
         try {
-            return member.getClientURLsList().stream().findFirst().map(Endpoint::parse);
+            return MemberNamesAndEndpoints.urls(client, member).stream()
+                    .findFirst()
+                    .map(Endpoint::parse);
         } catch (IllegalArgumentException badUrl) {
             return Optional.empty();
         }

@@ -3,7 +3,6 @@ package io.lockstep.cli.share;
 import io.grpc.Status;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.InterruptibleWait;
-import io.lockstep.cli.command.OtherSiteLogInOptions;
 import io.lockstep.cli.command.OtherSiteOptions;
 import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.SharedPrefixComparisonResult;
@@ -67,8 +66,9 @@ public final class SharedPrefixVerifier {
 
     private SharedPrefixComparisonResult compare(SharedPrefix share, Peer peer) {
         Between between = new Between(share.prefix(), share.site(), peer.name());
-        String where = other.endpoints == null ? OtherSiteLogInOptions.endpoints(peer.site()) : other.endpoints;
-        try (KvClient there = other.open(where, command.connection, command.console());
+        try (KvClient there = other.endpoints == null
+                        ? other.open(peer.site(), command.connection, command.console())
+                        : other.open(other.endpoints, command.connection, command.console());
                 ProgressIndicator progress = ProgressIndicator.of(command.console(), "comparing with " + peer.name())) {
             return new PrefixComparison(between, here, there).run(progress);
         } catch (ClientException failed) {

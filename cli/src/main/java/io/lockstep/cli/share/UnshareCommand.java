@@ -123,7 +123,7 @@ final class UnshareCommand extends MutatingShareCommand {
     private String advice(Peer at, String options) {
         String where = LocalSite.nameOf(at.site().endpoints(), console())
                 .map(name -> " --site " + name)
-                .orElse(" --endpoints " + OtherSiteLogInOptions.endpoints(at.site()));
+                .orElse(" --endpoints " + OtherSiteLogInOptions.urls(at.site().endpoints()));
         return "\"kv site unshare " + TokenizedLine.escape(PrefixSharingSetup.prefix(prefix)) + options + where + '"';
     }
 }

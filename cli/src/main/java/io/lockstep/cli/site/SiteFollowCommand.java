@@ -13,6 +13,7 @@ import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.Sites.FollowOption;
+import io.lockstep.proto.host.TlsPolicy;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -40,6 +41,9 @@ import picocli.CommandLine.Parameters;
             "  kv site follow b --site a --force      makes local site a follow local site b"
         })
 final class SiteFollowCommand extends SiteRoleCommand {
+    /** Unlike a client, a site cannot connect to a unix socket. */
+    private static final String FORMS = " (use host:port, http://host:port or https://host:port)";
+
     @Parameters(
             index = "0",
             paramLabel = "HOST:PORT[,...]",
@@ -109,11 +113,14 @@ final class SiteFollowCommand extends SiteRoleCommand {
         List<Endpoint> parsed = new ArrayList<>();
         try {
             for (String text : LocalSite.endpointsOf(RawArgumentBytes.text(source), console())) {
+                if (TlsPolicy.isUnixSocket(text.strip())) {
+                    throw CommandFailed.usage("endpoint \"" + text + "\": a site can't follow a unix socket" + FORMS);
+                }
                 parsed.add(Endpoint.parse(text));
             }
             return parsed;
         } catch (IllegalArgumentException bad) {
-            throw CommandFailed.usage(String.valueOf(bad.getMessage()));
+            throw CommandFailed.usage(String.valueOf(bad.getMessage()).replaceFirst(" \\(use host:port.*", FORMS));
         }
     }
 
@@ -145,8 +152,7 @@ final class SiteFollowCommand extends SiteRoleCommand {
             out.line("Its users and roles replace those of this site.");
         }
         status.warnings().stream()
-                .filter(warning ->
-                        warning.startsWith("TLS is not used") || (!withUsers && warning.startsWith("auth is enabled")))
+                .filter(warning -> !withUsers && warning.startsWith("auth is enabled"))
                 .forEach(warning -> console().note("warning: " + warning));
     }
 

@@ -2,6 +2,7 @@ package io.lockstep.cli.site;
 
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OtherSiteOptions;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.SiteView;
@@ -10,7 +11,6 @@ import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.UnknownOutcome;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** A command that changes the role of a site. */
 abstract class SiteRoleCommand extends ClientCommand {
@@ -48,8 +48,6 @@ abstract class SiteRoleCommand extends ClientCommand {
     }
 
     static String urls(List<Endpoint> endpoints) {
-        return endpoints.stream()
-                .map(endpoint -> (endpoint.tls() ? "https://" : "") + endpoint)
-                .collect(Collectors.joining(","));
+        return OtherSiteOptions.urls(endpoints);
     }
 }

@@ -97,6 +97,11 @@ public final class SiteStatusReader {
         List<String> silent = new ArrayList<>();
         List<String> refusals = new ArrayList<>();
         for (Site standby : site.status().standbys()) {
+            if (access.usable(standby.endpoints(), connection, console).isEmpty()) {
+                refusals.add(name(standby.endpoints()) + " was not asked: "
+                        + OtherSiteOptions.skipped(standby.endpoints()) + "; let its members advertise https:// URLs");
+                continue;
+            }
             try (KvClient client = access.open(standby, connection, console)) {
                 standbys.add(of(client.withTimeout(TIMEOUT)));
             } catch (ClientException failed) {

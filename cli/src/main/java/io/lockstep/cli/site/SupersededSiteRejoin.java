@@ -45,7 +45,7 @@ public record SupersededSiteRejoin(
                     .map(Site::endpoints);
         }
         Stream<String> known = other.endpoints == null
-                ? here.standbys().stream().map(OtherSiteOptions::endpoints)
+                ? here.standbys().stream().flatMap(this::usableUrls)
                 : Stream.of(other.endpoints);
         for (String endpoints : known.toList()) {
             try (KvClient there = other.open(endpoints, connection, console)) {
@@ -66,14 +66,26 @@ public record SupersededSiteRejoin(
         return Optional.empty();
     }
 
+    private Stream<String> usableUrls(Site standby) {
+        List<Endpoint> usable = other.usable(standby.endpoints(), connection, console);
+        if (usable.isEmpty()) {
+            console.note("a standby was not asked: " + OtherSiteOptions.skipped(standby.endpoints()));
+            return Stream.empty();
+        }
+        return Stream.of(OtherSiteOptions.urls(usable));
+    }
+
     /**
      * @param folder where the list of changes is saved
      * @param agrees asks the operator a question
      * @return the exit code
      */
-    public int rejoin(List<Endpoint> successor, Path folder, Predicate<String> agrees) {
-        String where = other.endpoints == null ? SiteRoleCommand.urls(successor) : other.endpoints;
-        try (KvClient leads = other.open(where, connection, console)) {
+    public int rejoin(List<Endpoint> stored, Path folder, Predicate<String> agrees) {
+        try (KvClient leads = other.endpoints == null
+                ? other.open(new Site(0, stored), connection, console)
+                : other.open(other.endpoints, connection, console)) {
+            List<Endpoint> usable = other.usable(stored, connection, console);
+            List<Endpoint> successor = usable.isEmpty() ? leads.endpoints() : usable;
             Comparison before = compare(leads, successor);
             say(name(leads) + " has taken over from " + name(client) + ", and has "
                     + (before.kind() == Comparison.Kind.BEHIND

@@ -68,10 +68,7 @@ final class ClusterOptions {
 
     /** @param endpoints addresses separated by commas */
     List<Endpoint> members(String endpoints) {
-        boolean secure = tls().isPresent();
-        return Stream.of(endpoints.split(","))
-                .map(text -> endpoint(text, secure))
-                .toList();
+        return Stream.of(endpoints.split(",")).map(Endpoint::parse).toList();
     }
 
     KvClient connect(List<Endpoint> members) {
@@ -95,12 +92,6 @@ final class ClusterOptions {
                 ? Optional.empty()
                 : Optional.of(new ClientTls(
                         Optional.ofNullable(ca), Optional.ofNullable(certificate), Optional.ofNullable(key)));
-    }
-
-    /** With TLS files given, a plain {@code host:port} means https, as for every other command. */
-    private static Endpoint endpoint(String text, boolean tls) {
-        Endpoint endpoint = Endpoint.parse(text.strip());
-        return tls && !text.contains("://") ? new Endpoint(endpoint.host(), endpoint.port(), true) : endpoint;
     }
 
     /** @throws IllegalArgumentException if {@code --seconds} is out of range */

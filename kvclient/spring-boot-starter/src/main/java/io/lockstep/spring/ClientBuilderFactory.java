@@ -1,25 +1,20 @@
 package io.lockstep.spring;
 
 import io.lockstep.client.ClientTls;
-import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.KvClientBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.core.env.Environment;
 
 /** Applies the properties to a client's builder. An invalid value causes a failure that names its property. */
 final class ClientBuilderFactory {
     private ClientBuilderFactory() {}
 
-    static KvClientBuilder builder(LockstepProperties settings, Environment environment) {
-        KvClientBuilder builder = KvClient.builder().endpoints(asWritten(settings.endpoints(), environment));
+    static KvClientBuilder builder(LockstepProperties settings) {
+        KvClientBuilder builder = KvClient.builder().endpoints(settings.endpoints());
         apply("timeout", settings.timeout(), () -> builder.timeout(settings.timeout()));
         apply("keep-alive", settings.keepAlive(), () -> builder.keepAlive(settings.keepAlive()));
         apply("lease-ttl", settings.leaseTtl(), () -> builder.leaseTtl(settings.leaseTtl()));
@@ -29,21 +24,6 @@ final class ClientBuilderFactory {
         }
         tls(settings.tls()).ifPresent(builder::tls);
         return builder;
-    }
-
-    /** A parsed endpoint does not know whether {@code http://} was written, but the client's checks of TLS depend on that. */
-    private static List<Object> asWritten(List<Endpoint> endpoints, Environment environment) {
-        List<Endpoint> explicit =
-                Binder.get(environment)
-                        .bind("lockstep.endpoints", Bindable.listOf(String.class))
-                        .orElseGet(List::of)
-                        .stream()
-                        .filter(text -> text.contains("://"))
-                        .map(Endpoint::parse)
-                        .toList();
-        return endpoints.stream()
-                .<Object>map(each -> each.tls() || explicit.contains(each) ? each : each.toString())
-                .toList();
     }
 
     private static Optional<ClientTls> tls(LockstepProperties.Tls files) {

@@ -34,10 +34,9 @@ public final class LockstepAutoConfiguration {
     @Conditional(OnEndpointsCondition.class)
     KvClient kvClient(
             LockstepProperties settings,
-            Environment environment,
             ObjectProvider<CallListener> listeners,
             ObjectProvider<KvClientCustomizer> customizers) {
-        KvClientBuilder builder = ClientBuilderFactory.builder(settings, environment);
+        KvClientBuilder builder = ClientBuilderFactory.builder(settings);
         listeners.orderedStream().reduce(CallListener::and).ifPresent(builder::listener);
         customizers.orderedStream().forEach(each -> each.customize(builder));
         return builder.build();

@@ -12,11 +12,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties with the prefix {@code lockstep}.
  *
- * @param endpoints client addresses of the members: host:port, or https://host:port for TLS; without them there is no
+ * @param endpoints client addresses of the members: URLs, or host:port, which means TLS if tls is set; without endpoints there is no
  *     client
  * @param user the user that the client logs in as; without a user it does not log in
  * @param password the password of that user
- * @param tls the PEM files for https endpoints
+ * @param tls the PEM files for TLS
  * @param timeout how long a call may take, including all its attempts
  * @param keepAlive how often a connection with calls in flight is pinged: at least 5s, or 0 for never
  * @param leaseTtl how long mutexes, latches and workers keep their locks and items after this client goes silent

@@ -62,8 +62,7 @@ final class PropertySourceInitializer implements ApplicationContextInitializer<C
             }
             throw invalid(prefix, "there is no cluster to read it from: set lockstep.endpoints");
         }
-        KvClient client = ClientBuilderFactory.builder(settings, application.getEnvironment())
-                .build();
+        KvClient client = ClientBuilderFactory.builder(settings).build();
         // Spring closes the client even if the application fails to start.
         ((DefaultSingletonBeanRegistry) application.getBeanFactory())
                 .registerDisposableBean("lockstepConfigClient", client::close);

@@ -19,11 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,34 +58,13 @@ final class LockstepAutoConfigurationTest {
     }
 
     @Test
-    void tls_withAPlainEndpoint_isReported() {
-        Logger logger = Logger.getLogger("io.lockstep.client");
-        List<String> logged = new CopyOnWriteArrayList<>();
-        logger.setLevel(Level.ALL);
-        logger.setFilter(line -> logged.add(line.getMessage()));
-        try {
-            application
-                    .withPropertyValues("lockstep.endpoints=https://localhost:1,[::1]:2")
-                    .withBean(KvClientCustomizer.class, () -> builder -> builder.tls(ClientTls.systemTrust()))
-                    .run(context -> assertThat(context).hasNotFailed());
-        } finally {
-            logger.setLevel(null);
-            logger.setFilter(null);
-        }
-        assertThat(logged).singleElement().asString().endsWith("write https://[::1]:2");
-    }
-
-    @Test
-    void tlsAndAPassword_forAPlainEndpoint_needItsScheme() {
-        ApplicationContextRunner secured = application
-                .withPropertyValues("lockstep.user=ann", "lockstep.password=tulip")
-                .withBean(KvClientCustomizer.class, () -> builder -> builder.tls(ClientTls.systemTrust()));
-
-        secured.withPropertyValues("lockstep.endpoints=https://localhost:1, http://localhost:2")
-                .run(context -> assertThat(context).hasNotFailed());
-        secured.withPropertyValues("lockstep.endpoints[0]=http://localhost:1", "lockstep.endpoints[1]=localhost:2")
-                .run(context -> assertThat(messages(context.getStartupFailure()))
-                        .contains("the password would go to [localhost:2] in plain text"));
+    void tls_appliesToAllEndpointsThatDoNotSayHttp() {
+        application
+                .withPropertyValues("lockstep.endpoints=https://localhost:1, http://localhost:2, [::1]:3")
+                .withBean(KvClientCustomizer.class, () -> builder -> builder.tls(ClientTls.systemTrust()))
+                .run(context -> assertThat(context.getBean(KvClient.class).endpoints())
+                        .extracting(Endpoint::url)
+                        .containsExactly("https://localhost:1", "http://localhost:2", "https://[::1]:3"));
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.KvClientBuilder;
+import io.lockstep.proto.host.TlsPolicy;
 import java.io.IOException;
 import java.util.List;
 
@@ -15,20 +16,19 @@ public final class MemberClientFactory {
 
     private final MetricsScraper metrics;
     private final String options;
-    private final boolean encryptsPassword;
+    private final TlsPolicy policy;
 
     /** Prompts for the password if the options name a user without one. */
     public MemberClientFactory(ConnectionOptions connection, Console console) throws IOException {
         this.builder = connection.builder(console, false, true);
         this.metrics = new MetricsScraper(connection.tls(console));
         this.options = connection.typedLogIn();
-        this.encryptsPassword = connection.logInUser(console).isPresent()
-                && connection.endpoints(console).values().stream().allMatch(Endpoint::tls);
+        this.policy = connection.policy(console);
     }
 
-    /** Whether the user's password would travel unencrypted, although the user gave only endpoints with TLS. */
-    boolean exposesPassword(Endpoint member) {
-        return encryptsPassword && !member.tls();
+    /** Whether the console must not call this address, because the calls would be plain text. */
+    boolean skips(Endpoint member) {
+        return !policy.allows(member.url());
     }
 
     synchronized KvClient open(Endpoint member) {

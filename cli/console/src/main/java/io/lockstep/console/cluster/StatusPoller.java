@@ -16,6 +16,7 @@ import io.lockstep.client.SiteStatus;
 import io.lockstep.console.cluster.PolledStatus.Contact;
 import io.lockstep.console.cluster.PolledStatus.Topology;
 import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.proto.host.TlsPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,9 +33,6 @@ final class StatusPoller implements AutoCloseable {
 
     /** A refused log-in costs the member a password hash, so it is rarely repeated. */
     private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(15);
-
-    private static final String UNENCRYPTED =
-            "the console does not send your password to an address without TLS, unless --endpoints names one";
 
     private final Endpoint endpoint;
     private final MemberClientFactory clients;
@@ -60,13 +58,17 @@ final class StatusPoller implements AutoCloseable {
     }
 
     SingleMemberClient memberClient(String name) {
-        if (clients.exposesPassword(endpoint)) {
-            throw new CommandFailed(UNENCRYPTED);
+        if (clients.skips(endpoint)) {
+            throw new CommandFailed(skipped());
         }
         return new SingleMemberClient(
                 name,
                 client,
                 " --endpoints " + TokenizedLine.escape(SiteDiscovery.address(endpoint)) + clients.options());
+    }
+
+    private String skipped() {
+        return TlsPolicy.skipped(List.of(endpoint.url())) + ": to use it, add http://" + endpoint + " to --endpoints";
     }
 
     private void run(PollSchedule schedule) {
@@ -84,8 +86,8 @@ final class StatusPoller implements AutoCloseable {
     }
 
     private PolledStatus look(boolean withDetails) {
-        if (clients.exposesPassword(endpoint)) {
-            return polled.failed(Contact.SILENT, UNENCRYPTED);
+        if (clients.skips(endpoint)) {
+            return polled.failed(Contact.SILENT, skipped());
         }
         // A member that does not answer may need a connection and a log-in first, so it gets the user's whole timeout.
         KvClient asking = polled.answers() ? client.withTimeout(TIMEOUT) : client;
@@ -136,7 +138,7 @@ final class StatusPoller implements AutoCloseable {
 
     private MemberMetrics.Load load() {
         MemberMetrics earlier = metrics;
-        metrics = clients.metrics().read(endpoint).orElse(null);
+        metrics = clients.metrics().read(client.endpoints().get(0)).orElse(null);
         return metrics == null ? MemberMetrics.Load.UNKNOWN : metrics.since(earlier);
     }
 

@@ -16,20 +16,19 @@ import org.junit.jupiter.api.Test;
 
 final class StatusPollerTest {
     @Test
-    void password_forEndpointsWithTls_isNotSentToAnAdvertisedAddressWithout() throws IOException {
+    void console_givenEndpointsWithTls_neverCallsAnAdvertisedAddressWithout() throws IOException {
         try (ServerSocket member = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + member.getLocalPort();
             ConnectionOptions connection = new ConnectionOptions();
             connection.endpoints = "https://" + address;
-            connection.user = "root:secret";
             MemberClientFactory clients = new MemberClientFactory(
                     connection, new Console(System.in, System.out, System.err, Map.of(), Path.of("."), false));
 
-            try (StatusPoller poller =
-                    new StatusPoller(Endpoint.parse(address), clients, new PollSchedule(Duration.ofSeconds(1)))) {
-                await().until(() -> poller.polled().failure().contains("does not send your password"));
+            try (StatusPoller poller = new StatusPoller(
+                    Endpoint.parse("http://" + address), clients, new PollSchedule(Duration.ofSeconds(1)))) {
+                await().until(() -> poller.polled().failure().contains("was skipped"));
 
-                assertThatThrownBy(() -> poller.memberClient("n1")).hasMessageContaining("without TLS");
+                assertThatThrownBy(() -> poller.memberClient("n1")).hasMessageContaining("was skipped");
                 member.setSoTimeout(1);
                 assertThatThrownBy(member::accept).isInstanceOf(IOException.class);
             }

@@ -13,7 +13,6 @@ public enum ApiMisuseWarning {
     NOT_TEXT,
     KEY_OUTSIDE_REPLICA,
     STEPS_DROPPED,
-    TLS_UNUSED,
     WRONG_CERTIFICATE,
     HOLDER_ENDED;
 

@@ -6,6 +6,7 @@ import io.lockstep.client.CallLimits;
 import io.lockstep.client.Endpoint;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -36,6 +37,7 @@ public final class EndpointBalancer {
     public static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final List<EndpointChannel> channels;
+    private final EndpointPolicy policy;
     private final GrpcChannelFactory channelFactory;
     private final EventLoop eventLoop;
     private final InFlightLimiter limiter;
@@ -69,12 +71,14 @@ public final class EndpointBalancer {
 
     public EndpointBalancer(
             List<EndpointChannel> channels,
+            EndpointPolicy policy,
             GrpcChannelFactory channelFactory,
             EventLoop eventLoop,
             CallLimits limits,
             @Nullable TokenAuthenticator authenticator) {
         this.channels = List.copyOf(channels);
         this.standbys = new StandbyEndpointTracker(this.channels);
+        this.policy = policy;
         this.channelFactory = channelFactory;
         this.eventLoop = eventLoop;
         this.limiter = new InFlightLimiter(limits, this);
@@ -84,6 +88,10 @@ public final class EndpointBalancer {
 
     public InFlightLimiter limiter() {
         return limiter;
+    }
+
+    public EndpointPolicy policy() {
+        return policy;
     }
 
     int size() {
@@ -144,14 +152,21 @@ public final class EndpointBalancer {
         return channels.get(first);
     }
 
-    /** Returns the {@link EndpointChannel} with the channel to a member, which need not be among the client's endpoints. */
-    EndpointChannel of(Endpoint endpoint) {
+    /**
+     * Returns the {@link EndpointChannel} with the channel to a member, which need not be among the client's endpoints.
+     * It is empty if the client must not call that member, because the call would be plain text.
+     */
+    Optional<EndpointChannel> of(Endpoint member) {
+        Endpoint endpoint = policy.resolve(member);
         for (EndpointChannel channel : channels) {
             if (channel.endpoint().equals(endpoint)) {
-                return channel;
+                return Optional.of(channel);
             }
         }
-        return others.computeIfAbsent(endpoint, name -> new EndpointChannel(name, channelFactory, List.of()));
+        return policy.tls().allows(endpoint.url())
+                ? Optional.of(
+                        others.computeIfAbsent(endpoint, name -> new EndpointChannel(name, channelFactory, List.of())))
+                : Optional.empty();
     }
 
     /**

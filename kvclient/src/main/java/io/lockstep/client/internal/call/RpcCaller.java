@@ -16,6 +16,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.range.PageHeader;
 import java.time.Duration;
 import java.util.List;
@@ -200,18 +201,33 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
     public <Q, A> CompletableFuture<A> at(
             Endpoint member, MethodDescriptor<Q, A> method, Q request, RetryingCall.Kind kind) {
         RetryingCall.Spec<Q, A> spec = new RetryingCall.Spec<>(method, request, kind, timeout.toNanos());
-        return new RetryingCall<>(calls, balancer().of(member), spec).start();
+        return balancer()
+                .of(member)
+                .map(channel -> new RetryingCall<>(calls, channel, spec).start())
+                .orElseGet(() -> CompletableFuture.failedFuture(skipped(member)));
+    }
+
+    private ClientException skipped(Endpoint member) {
+        return refusal(
+                Status.Code.FAILED_PRECONDITION,
+                TlsPolicy.skipped(List.of(member.url())) + ": let that member advertise an https:// URL, or add http://"
+                        + member + " to the endpoints");
     }
 
     /** Logs in at this member, before the caller starts a stream there. Completes within a few seconds. */
     public CompletableFuture<Status> logIn(Endpoint member) {
         CompletableFuture<Status> done = new CompletableFuture<>();
-        balancer().whenLoggedIn(balancer().of(member), done::complete);
+        balancer()
+                .of(member)
+                .ifPresentOrElse(
+                        channel -> balancer().whenLoggedIn(channel, done::complete),
+                        () -> done.complete(Status.FAILED_PRECONDITION.withDescription(
+                                skipped(member).reason())));
         return done;
     }
 
     public Channel channel(Endpoint member) {
-        return balancer().of(member).channel();
+        return balancer().of(member).orElseThrow(() -> skipped(member)).channel();
     }
 
     /** Returns the executor for listeners, which gives each task a thread that it may block. */

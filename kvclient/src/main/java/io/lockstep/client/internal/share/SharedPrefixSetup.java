@@ -17,6 +17,7 @@ import io.lockstep.client.internal.call.EndpointBalancer;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.share.ShareSetupPlanner.Refused;
 import io.lockstep.client.internal.share.ShareSetupPlanner.Step;
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
@@ -187,12 +188,13 @@ public final class SharedPrefixSetup {
             if (sites.stream().anyMatch(known -> !known.equals(site) && known.is(peer, site))) {
                 continue;
             }
-            PeerConnection peerConnection = entry.connect()
-                    .apply(peer.getEndpointsList().stream().map(Endpoint::parse).toList());
-            visits.add(peerConnection);
             String remove = "\"kv site unshare " + ShellQuoting.of(setupRequest.prefix()) + " --peer "
                     + ShellQuoting.of(peer.getSite()) + "\"";
             String label = "the peer " + peer.getSite() + " of " + site.label();
+            List<String> urls = usable(entry.caller(), peer.getEndpointsList(), label + " must take part");
+            PeerConnection peerConnection =
+                    entry.connect().apply(urls.stream().map(Endpoint::parse).toList());
+            visits.add(peerConnection);
             try {
                 sites.add(inspect(label, peerConnection.caller(), peer.getEndpointsList()));
             } catch (ClientException failed) {
@@ -224,7 +226,9 @@ public final class SharedPrefixSetup {
             }
             SiteSharingStatus status = read(label, urls);
             awaitLevel(label, caller);
-            return urls.isEmpty() ? read(label, awaitAdvertised(caller)) : status;
+            return urls.isEmpty()
+                    ? read(label, usable(caller, awaitAdvertised(caller), label + " must be reachable for its peers"))
+                    : status;
         } catch (ClientException failed) {
             if (failed.code() == Status.Code.UNIMPLEMENTED) {
                 throw new Refused(label + " can't share a prefix: it is an etcd, or a Lockstep older than 0.3.0,"
@@ -232,6 +236,17 @@ public final class SharedPrefixSetup {
             }
             throw failed;
         }
+    }
+
+    /** Leaves out the discovered URLs that would be plain text, and refuses a site that has no other. */
+    private static List<String> usable(RpcCaller caller, List<String> discovered, String need) {
+        List<String> usable = caller.balancer().policy().tls().usable(discovered);
+        if (usable.isEmpty() && !discovered.isEmpty()) {
+            throw new Refused(
+                    need + ", but " + TlsPolicy.skipped(discovered)
+                            + ": give its https:// URLs with --advertise or --their-advertise when you share the prefix with it");
+        }
+        return usable;
     }
 
     /** Refuses a site with old members. The members of a new cluster need a moment to publish their level. */

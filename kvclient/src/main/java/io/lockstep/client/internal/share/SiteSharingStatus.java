@@ -1,6 +1,7 @@
 package io.lockstep.client.internal.share;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
 import io.lockstep.proto.share.Share;
@@ -91,7 +92,7 @@ record SiteSharingStatus(String label, ByteString prefix, List<String> urls, Sha
                 && clusterId() != knownBy.clusterId()
                 && knownBy.link(peer.getSite()).filter(PeerLink::getConnected).isEmpty();
         return (peer.getClusterId() == clusterId() && (sameName || mayHaveLeft))
-                || peer.getEndpointsList().stream().anyMatch(urls::contains)
+                || TlsPolicy.overlap(peer.getEndpointsList(), urls)
                 || (sameName
                         && knownBy.share()
                                 .flatMap(share -> peer(share.getSite()))

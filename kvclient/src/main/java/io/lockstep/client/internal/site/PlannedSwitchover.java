@@ -17,6 +17,7 @@ import io.lockstep.client.internal.call.AttemptFailure;
 import io.lockstep.client.internal.call.DurationClamp;
 import io.lockstep.client.internal.call.EndpointBalancer;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.SitesGrpc;
 import io.lockstep.proto.site.YieldSiteRequest;
@@ -164,7 +165,7 @@ public final class PlannedSwitchover {
     private void askToYield(long clusterId) {
         to.caller()
                 .localRead(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
-                .thenApply(PlannedSwitchover::endpoints)
+                .thenApply(this::endpoints)
                 .thenCompose(endpoints -> {
                     YieldSiteRequest request = YieldSiteRequest.newBuilder()
                             .setTo(from.wire().apply(new Site(clusterId, endpoints)))
@@ -191,12 +192,22 @@ public final class PlannedSwitchover {
         again(failure);
     }
 
-    private static List<Endpoint> endpoints(MemberListResponse members) {
-        return members.getMembersList().stream()
+    /** Returns the addresses at which the other site will follow this one. */
+    private List<Endpoint> endpoints(MemberListResponse members) {
+        List<String> advertised = members.getMembersList().stream()
                 .map(Member::getClientURLsList)
                 .flatMap(List::stream)
-                .map(Endpoint::parse)
                 .toList();
+        List<String> usable = to.caller().balancer().policy().tls().usable(advertised);
+        if (usable.isEmpty() && !advertised.isEmpty()) {
+            throw to.caller()
+                    .refusal(
+                            Status.Code.FAILED_PRECONDITION,
+                            "the other site could not follow this one after the switch: "
+                                    + TlsPolicy.skipped(advertised)
+                                    + "; let the members of this site advertise https:// URLs");
+        }
+        return usable.stream().map(Endpoint::parse).toList();
     }
 
     private void finish(SiteStatus here) {
