@@ -181,6 +181,7 @@ public final class Sites {
     }
 
     private CompletableFuture<SiteStatus> followInner(List<Endpoint> source, Set<FollowOption> options) {
+        requireNonNull(source, "source");
         boolean keeps = options.contains(FollowOption.KEEP_CHANGES);
         FollowSiteRequest.Builder request = FollowSiteRequest.newBuilder()
                 .addAllEndpoints(caller.balancer().policy().urls(source))
