@@ -193,7 +193,7 @@ final class SiteSwitchTest {
         assertThat(a.yields)
                 .containsExactly(Site.newBuilder()
                         .setClusterId(2)
-                        .addEndpoints("http://10.0.0.1:2379")
+                        .addEndpoints("10.0.0.1:2379") // nobody wrote http://, so the site's settings decide
                         .addEndpoints("https://10.0.0.2:2379")
                         .build());
         assertThat(b.leads).hasValue(1);
