@@ -58,6 +58,7 @@ public final class SettingSources implements IDefaultValueProvider {
     private final List<String> arguments = new ArrayList<>();
     private final Set<String> usedVariables = new LinkedHashSet<>();
     private final UnsupportedSettings unsupported = new UnsupportedSettings();
+    private final SecuritySettingsCheck security = new SecuritySettingsCheck();
     private final List<String> warnings = new ArrayList<>();
 
     private SettingSources(Set<String> known, boolean inPlaceOfEtcd) {
@@ -91,6 +92,7 @@ public final class SettingSources implements IDefaultValueProvider {
         sources.warnOfValuesNextToFile();
         sources.applyTreatments();
         sources.adaptValues();
+        sources.security.addValuesInEffect(sources.given);
         sources.handOver(flags);
         return sources;
     }
@@ -202,6 +204,7 @@ public final class SettingSources implements IDefaultValueProvider {
                 take(setting, value, variable);
             } else if (!OF_OTHERS.matcher(rest).matches()
                     && !OF_PLATFORM.matcher(rest).matches()) {
+                security.addUnknownVariable(setting, new RawSetting(value, variable));
                 warnings.add(variable + " is not a setting and has no effect" + suggestion(setting, OWN));
             }
         });
@@ -214,15 +217,22 @@ public final class SettingSources implements IDefaultValueProvider {
             }
             String rest = variable.substring(ETCD.length());
             String setting = Settings.ETCD.flag(settingOf(rest));
-            Optional<SettingTreatment> ofScript = BitnamiVariables.treatment(setting, Settings.names());
             if (isSetting(setting)) {
                 take(setting, value, variable);
-            } else if (ofScript.isPresent()) {
-                unsupported.add(setting, ofScript.get(), new RawSetting(value, variable));
-            } else if (!OF_PLATFORM.matcher(rest).matches() && nearest(setting).isPresent()) {
-                warnings.add(variable + " is not a setting and has no effect" + suggestion(setting, ETCD));
+            } else if (!OF_PLATFORM.matcher(rest).matches()) {
+                takeUnknownOfEtcd(setting, new RawSetting(value, variable));
             }
         });
+    }
+
+    private void takeUnknownOfEtcd(String name, RawSetting variable) {
+        security.addUnknownVariable(name, variable);
+        Optional<SettingTreatment> ofScript = BitnamiVariables.treatment(name, Settings.names());
+        if (ofScript.isPresent()) {
+            unsupported.add(name, ofScript.get(), variable);
+        } else if (nearest(name).isPresent()) {
+            warnings.add(variable.written() + " is not a setting and has no effect" + suggestion(name, ETCD));
+        }
     }
 
     /** Records the value, unless a source with higher precedence has given one. */
@@ -236,10 +246,6 @@ public final class SettingSources implements IDefaultValueProvider {
         return variable.toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private static String variable(String prefix, String setting) {
-        return prefix + setting.toUpperCase(Locale.ROOT).replace('-', '_');
-    }
-
     private void takeFile(Path path) {
         Map<String, RawSetting> lines = new LinkedHashMap<>();
         try {
@@ -250,6 +256,7 @@ public final class SettingSources implements IDefaultValueProvider {
             throw new ConfigException("--" + FILE + ": \"" + path + "\": " + e.getMessage());
         }
         lines.forEach(given::putIfAbsent);
+        security.addKnownLines(lines);
     }
 
     private static String text(Path path) {
@@ -286,35 +293,18 @@ public final class SettingSources implements IDefaultValueProvider {
         if (!inPlaceOfEtcd) {
             throw ConfigException.of(FILE, path, problem);
         }
+        security.addUnknownLine(setting, new RawSetting(value, line.name(), place));
         warnings.add("NOT IN EFFECT, as in etcd: " + path + " " + problem);
     }
 
     private String suggestion(String setting, String prefix) {
         return nearest(setting)
-                .map(name -> ": did you mean " + variable(prefix, name) + "?")
+                .map(name -> ": did you mean " + SettingNames.variable(prefix, name) + "?")
                 .orElse("; kv node --help lists the settings");
     }
 
-    /** Returns the setting whose name differs from the typed one by at most two adjacent letters, ignoring dashes. */
     private Optional<String> nearest(String typed) {
-        return known.stream()
-                .filter(name -> difference(name, typed) <= Math.min(2, name.length() / 2))
-                .min((a, b) -> Integer.compare(difference(a, typed), difference(b, typed)));
-    }
-
-    private static int difference(String name, String typed) {
-        String a = name.replace("-", "");
-        String b = typed.replace("-", "");
-        int shorter = Math.min(a.length(), b.length());
-        int start = 0;
-        while (start < shorter && a.charAt(start) == b.charAt(start)) {
-            start++;
-        }
-        int end = 0;
-        while (end < shorter - start && a.charAt(a.length() - 1 - end) == b.charAt(b.length() - 1 - end)) {
-            end++;
-        }
-        return Math.max(a.length(), b.length()) - start - end;
+        return SettingNames.nearest(typed, known);
     }
 
     @Override
@@ -361,6 +351,24 @@ public final class SettingSources implements IDefaultValueProvider {
         if (!unsupported.refusals().isEmpty()) {
             throw new ConfigException(String.join(". ", unsupported.refusals()));
         }
+    }
+
+    /**
+     * Refuses any start with a security setting that has no effect, unless the member has that protection anyway.
+     *
+     * @throws ConfigException naming each such setting, and what to do
+     */
+    public void checkSecurity() {
+        security.check(inPlaceOfEtcd);
+    }
+
+    /**
+     * The part of {@link #checkSecurity} that depends on the member's data.
+     *
+     * @throws ConfigException if a variable asks for authentication, and that is not enabled
+     */
+    public void checkAuthentication(boolean isEnabled) {
+        security.checkAuthentication(isEnabled);
     }
 
     /**

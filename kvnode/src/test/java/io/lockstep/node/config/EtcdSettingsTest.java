@@ -193,8 +193,13 @@ class EtcdSettingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "ETCD_DISCOVERY", "ETCD_DISCOVERY_ENDPOINTS", "ETCD_ROOT_PASSWORD", "ETCD_ROOT_PASSWORD_FILE",
-                "ETCD_START_FROM_SNAPSHOT", "ETCD_DISASTER_RECOVERY", "ETCD_CLIENT_CERT_AUTH_FILE", "ETCD_CONF_FILE"
+                "ETCD_DISCOVERY",
+                "ETCD_DISCOVERY_ENDPOINTS",
+                "ETCD_ROOT_PASSWORD",
+                "ETCD_ROOT_PASSWORD_FILE",
+                "ETCD_START_FROM_SNAPSHOT",
+                "ETCD_DISASTER_RECOVERY",
+                "ETCD_NAME_FILE"
             })
     void variable_thatOthersRelyOn_refusesTheFirstStartAndWarnsWithData(String variable) throws IOException {
         assertThatThrownBy(() -> parse(Map.of(variable, "yes")))

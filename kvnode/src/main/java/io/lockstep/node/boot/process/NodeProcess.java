@@ -128,6 +128,7 @@ public class NodeProcess implements Callable<Integer> {
     NodeConfig config() {
         NodeConfig config = flags.toConfig();
         sources.checkFirstStart(config.dataDirectory());
+        sources.checkSecurity();
         return config;
     }
 
@@ -162,6 +163,7 @@ public class NodeProcess implements Callable<Integer> {
             };
             node = start(config, fatal);
         } catch (ConfigException e) {
+            LogConfigurator.flush();
             return refuse(e.getMessage() + sources.place(e));
         } catch (Node.NotStarted e) {
             LogConfigurator.flush();
@@ -185,7 +187,7 @@ public class NodeProcess implements Callable<Integer> {
         LogConfigurator.flush();
     }
 
-    private static Node start(NodeConfig config, FatalErrorListener fatal) throws Node.NotStarted {
+    Node start(NodeConfig config, FatalErrorListener fatal) throws Node.NotStarted {
         SimulatedPeerFaults peerFaults = new SimulatedPeerFaults();
         Optional<FaultFilePoller> faults = FaultFilePoller.beforeStart(config, peerFaults);
         var host = new HostEnvironment(
@@ -194,7 +196,7 @@ public class NodeProcess implements Callable<Integer> {
                 peerFaults,
                 MaintenanceClock.SYSTEM,
                 StartupCatchUpWait.OF_A_PROCESS);
-        Node node = Node.start(config, host);
+        Node node = Node.start(config, host, sources::checkAuthentication);
         faults.ifPresent(follower -> follower.follow(node));
         return node;
     }

@@ -14,6 +14,7 @@ import io.lockstep.node.raft.DiskLostException;
 import io.lockstep.node.raft.FatalErrorListener;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.state.apply.StateOpenException;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.storage.StorageException;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.log.MemberRecord;
@@ -28,6 +29,7 @@ import java.util.ServiceConfigurationError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +56,7 @@ public final class Node implements AutoCloseable {
     private final CloseableStack parts = new CloseableStack();
     private final NodeConfig config;
     private final HostEnvironment host;
+    private final Consumer<Boolean> authenticationCheck;
     /** Written under the lock by the starting thread, and by {@link #rejoin}; read by callers' threads. */
     private volatile Running running;
     /** The thread of {@link #rejoin}, which holds the lock while it waits. The closing thread interrupts it. */
@@ -72,9 +75,11 @@ public final class Node implements AutoCloseable {
             BackgroundTasksStage background,
             ClientPortStage clients) {}
 
-    private Node(NodeConfig config, HostEnvironment host) throws IOException, RaftStartException {
+    private Node(NodeConfig config, HostEnvironment host, Consumer<Boolean> authenticationCheck)
+            throws IOException, RaftStartException {
         this.config = config;
         this.host = host;
+        this.authenticationCheck = authenticationCheck;
         try {
             running = open(false);
         } catch (Throwable e) {
@@ -102,6 +107,10 @@ public final class Node implements AutoCloseable {
         ReplicationStage replication = new ReplicationStage(context, storage);
         BackgroundTasksStage background = new BackgroundTasksStage(context, storage, replication);
         CompletableFuture<Void> caughtUp = host.catchUp().await(context, storage, replication);
+        // The state is complete only now that the log has been replayed.
+        try (ReadView view = storage.view()) {
+            authenticationCheck.accept(view.permissions().enabled());
+        }
         ClientPortStage clients = new ClientPortStage(context, storage, replication, background, caughtUp);
         if (!failed) { // Operators look for the reason in the last line of the log.
             announce(storage, clients);
@@ -189,8 +198,18 @@ public final class Node implements AutoCloseable {
 
     /** Starts a node and returns once its ports are open. */
     public static Node start(NodeConfig config, HostEnvironment host) throws NotStarted {
+        return start(config, host, isEnabled -> {});
+    }
+
+    /**
+     * Starts a node, unless the check throws.
+     *
+     * @param authenticationCheck is told whether authentication is enabled, before the client port opens
+     */
+    public static Node start(NodeConfig config, HostEnvironment host, Consumer<Boolean> authenticationCheck)
+            throws NotStarted {
         try {
-            return new Node(config, host);
+            return new Node(config, host, authenticationCheck);
         } catch (FileSystemException | UncheckedIOException e) {
             throw new NotStarted(ExceptionMessages.of(e), e);
         } catch (IOException | RaftStartException | StateOpenException | StorageException | HeapTooSmallException e) {

@@ -22,7 +22,7 @@ public final class BitnamiVariables {
                         "it would leave the cluster open: remove it, then run \"kv user add root\" and \"kv auth enable\"");
             case "start-from-snapshot", "disaster-recovery" ->
                 refused("remove it, and fill the data directory with \"kv snapshot restore\"");
-            case "conf-file" -> refused("name the file with ETCD_CONFIG_FILE");
+            case "conf-file" -> refused("rename it to ETCD_CONFIG_FILE");
             case "on-k8s",
                     "cluster-domain",
                     "snapshots-dir",

@@ -13,7 +13,7 @@ public sealed interface SettingTreatment {
     /**
      * Lockstep lacks the setting, and ignoring it would remove a protection or break other programs, so a first start
      * is refused. A member that has data starts with a warning: an older release may have ignored the setting, and the
-     * member must survive its upgrade.
+     * member must survive its upgrade. Security settings are the exception: see {@code SecuritySettingsCheck}.
      *
      * @param harmless values that turn the feature off; with these, the setting is only ignored
      */

@@ -162,6 +162,11 @@ record GeneratedSetting(Way way, String name, String value) {
         return setting.getKey() + ": " + (text.matches("|-?\\d+|true|false") ? text : "'" + text + "'");
     }
 
+    /** Returns the setting's name, or the name with which a whole line begins. */
+    String nameInManual() {
+        return name.isEmpty() ? value.split(":", 2)[0] : name;
+    }
+
     @Override
     public String toString() {
         return way.name().toLowerCase(Locale.ROOT) + " " + (name.isEmpty() ? value : name + "=" + value);

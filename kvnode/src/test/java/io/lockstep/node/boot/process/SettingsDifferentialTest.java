@@ -75,7 +75,7 @@ final class SettingsDifferentialTest {
         assertThat(ofEtcd).hasSizeGreaterThan(300);
         String reasons =
                 Files.readString(Path.of("../docs/operate/settings.md")).split("### What only etcd starts with")[1];
-        assertThat(refused.keySet().stream().filter(setting -> !reasons.contains("`" + setting.name() + "`")))
+        assertThat(refused.keySet().stream().filter(setting -> !reasons.contains("`" + setting.nameInManual() + "`")))
                 .isEmpty();
         assertThat(refused.values()).allMatch(why -> why.startsWith("refused: "));
     }
