@@ -283,6 +283,10 @@
 # therefore stops before a standby is promoted. 3s to 10m.
 #site-lease:
 
+# Lets this site follow, take over from or share a prefix with a site whose authentication or
+# client certificates it lacks. Anybody who reaches this site can then use that site's keys.
+#site-allow-open: false
+
 # The lowest severity that is logged.
 #log-level: info
 

@@ -30,8 +30,8 @@ public final class SiteStatusReader {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final Comparator<SiteStatus> KNOWS_MORE = Comparator.comparingLong(SiteStatus::epoch)
-            .thenComparing(site -> site.link().filter(SiteStatus.Link::copies).isPresent())
             .thenComparing(site -> site.problem().isPresent())
+            .thenComparing(site -> site.link().filter(SiteStatus.Link::copies).isPresent())
             .thenComparingLong(SiteStatus::revision);
 
     private final Console console;

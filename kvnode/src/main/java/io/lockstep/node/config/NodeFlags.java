@@ -85,7 +85,8 @@ public final class NodeFlags {
                         flags.given(Settings.SITE_KEY),
                         flags.given(Settings.SITE_USER),
                         flags.given(Settings.SITE_PASSWORD_FILE),
-                        flags.given(Settings.SITE_LEASE).orElse(Duration.ZERO)),
+                        flags.given(Settings.SITE_LEASE).orElse(Duration.ZERO),
+                        flags.value(Settings.SITE_ALLOW_OPEN)),
                 new Recovery(flags.value(Settings.FORCE_NEW_CLUSTER), flags.value(Settings.REPLACE_LOST_MEMBERS)),
                 ports.ports(inPlaceOfEtcd));
     }

@@ -527,6 +527,13 @@ public final class Settings {
             "If set, a leading site serves only while every standby has confirmed it within this time. It"
                     + " therefore stops before a standby is promoted.");
 
+    public static final Setting<Boolean> SITE_ALLOW_OPEN = add(
+            "site-allow-open",
+            ValueKind.yesOrNo(),
+            "false",
+            "Lets this site follow, take over from or share a prefix with a site whose authentication or client"
+                    + " certificates it lacks. Anybody who reaches this site can then use that site's keys.");
+
     public static final Setting<String> LOG_LEVEL = add(
             "log-level",
             ValueKind.oneOf("debug", "info", "warn", "error", "panic", "fatal"),
