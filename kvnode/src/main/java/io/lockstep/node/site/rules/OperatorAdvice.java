@@ -3,13 +3,13 @@ package io.lockstep.node.site.rules;
 import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.site.rules.SourceHistoryRules.Step;
 import io.lockstep.node.state.apply.SiteRecords;
+import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;
 import io.lockstep.proto.timeline.SiteEndpoints;
 import io.lockstep.proto.timeline.SiteHistoryRelation;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -194,7 +194,7 @@ public record OperatorAdvice(
     /** Returns the line for a leading site whose standby no longer follows it. */
     public static String ofStrayStandby(SiteState here, Site listed, SiteState standby) {
         List<String> source = SiteEndpoints.current(standby.record().getSource());
-        if (!Collections.disjoint(source, here.site().getEndpointsList())) {
+        if (TlsPolicy.overlap(source, here.site().getEndpointsList())) {
             return "the standby " + standby.name() + " still follows the cluster that this one has replaced, and may"
                     + " have changes that this site lacks: " + SuggestedCliCommands.status(standby.site())
                     + " shows how to keep either site's data";

@@ -29,7 +29,6 @@ import io.lockstep.proto.site.SitesGrpc;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -124,16 +123,6 @@ public final class SourceClient implements AutoCloseable {
                     "endpoint \"" + endpoint + "\" must have the form http://host:port, https://host:port or host:port",
                     e);
         }
-    }
-
-    /** Returns a warning if this node has settings for TLS, but an endpoint does not use them. */
-    public Optional<String> plaintextWarning() {
-        return endpoints.stream()
-                .filter(SourceEndpoint::ignoresTlsSettings)
-                .findFirst()
-                .map(endpoint ->
-                        "TLS is not used for " + endpoint + ", although --site-cacert or --site-cert is set, so"
-                                + " keys and passwords travel unencrypted: name that site by its https:// URLs");
     }
 
     /**

@@ -104,11 +104,6 @@ final class SourceEndpoint {
         channel = fresh;
     }
 
-    boolean ignoresTlsSettings() {
-        return !address.tls()
-                && (access.authorities().isPresent() || access.certificate().isPresent());
-    }
-
     private ManagedChannel open() {
         NettyChannelBuilder builder =
                 GrpcChannelBuilders.to(address.host(), address.port(), NettyChannelBuilder::forAddress);
