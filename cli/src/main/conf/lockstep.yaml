@@ -240,7 +240,7 @@
 # TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.
 #cipher-suites:
 
-# The origins whose web pages may read HTTP responses (CORS). If not set, all origins may.
+# The origins whose web pages may send requests (CORS), or * for all. If not set, no page may.
 #cors:
 
 # The names that the Host header of an HTTP request without TLS may have. If not set, any name is

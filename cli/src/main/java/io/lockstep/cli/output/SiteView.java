@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param stalenessMillis the bound on staleness that this member has proven, if any
  * @param standbys for a leading site, the standbys that answered
  * @param silent the names of the standbys that did not answer
- * @param refusals a message for each standby that refused the caller's credentials
+ * @param refusals a message for each standby that refused the caller's credentials, or that has no address with TLS
  * @param shares the prefixes that the site shares with other sites
  */
 public record SiteView(

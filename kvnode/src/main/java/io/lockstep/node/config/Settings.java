@@ -459,7 +459,7 @@ public final class Settings {
     static final Setting<List<String>> CORS = addList(
             "cors",
             "ORIGIN",
-            "The origins whose web pages may read HTTP responses (CORS). If not set, all origins may.");
+            "The origins whose web pages may send requests (CORS), or * for all. If not set, no page may.");
 
     static final Setting<List<String>> HOST_WHITELIST = addList(
             "host-whitelist",

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -207,6 +208,9 @@ final class LinkConnector {
 
     private static String describe(Status status) {
         Throwable cause = status.getCause();
+        if (cause instanceof SSLException) {
+            return HandshakeFailure.reason(cause);
+        }
         return cause == null || cause.getMessage() == null
                 ? String.valueOf(status.getDescription())
                 : HandshakeFailure.inWords(cause.getMessage());
