@@ -36,9 +36,13 @@ public final class Pem {
     static List<Block> read(Path file) throws IOException {
         List<Block> blocks = blocks(file, bytes(file));
         if (blocks.isEmpty()) {
-            throw new IOException("\"" + file + "\" is not a PEM file, or is truncated");
+            throw incomplete(file);
         }
         return blocks;
+    }
+
+    private static IOException incomplete(Path file) {
+        return new IOException("\"" + file + "\" is not a PEM file, or is truncated");
     }
 
     static List<Block> blocks(Path file, byte[] content) throws IOException {
@@ -51,9 +55,15 @@ public final class Pem {
             boolean begins = boundary.group(1).equals("BEGIN");
             if (!begins && boundary.group(2).equals(open)) {
                 blocks.add(block(file, open, text.substring(start, boundary.start())));
+            } else if (!open.isEmpty()) {
+                throw incomplete(file);
             }
             open = begins ? boundary.group(2) : "";
             start = boundary.end();
+        }
+        // Without its last block, a half-written file would drop a CA or a list of revoked certificates.
+        if (!open.isEmpty() || text.indexOf("-----B", start) >= 0) {
+            throw incomplete(file);
         }
         return blocks;
     }

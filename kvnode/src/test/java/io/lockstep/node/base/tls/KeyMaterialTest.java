@@ -183,8 +183,11 @@ class KeyMaterialTest {
     void fileThatIsNotWhole_missingOrEncrypted_isNamedWithTheReason() throws Exception {
         new TestCa("ca").issue("n").writeTo(certificate, key);
         String whole = Files.readString(key);
-        TestCa.write(key, whole.substring(0, whole.length() / 2));
-        assertThatThrownBy(this::load).hasMessage("\"" + key + "\" is not a PEM file, or is truncated");
+        String half = whole.substring(0, whole.length() / 2);
+        for (String cut : List.of(half, whole + half, half + "\n" + whole, whole + "-----BEGIN PRIV")) {
+            TestCa.write(key, cut);
+            assertThatThrownBy(this::load).hasMessage("\"" + key + "\" is not a PEM file, or is truncated");
+        }
         TestCa.write(key, whole.replace("PRIVATE KEY", "ENCRYPTED PRIVATE KEY"));
         assertThatThrownBy(this::load).hasMessageContaining("is encrypted");
         TestCa.write(key, Files.readString(certificate));
