@@ -2,9 +2,11 @@ package io.lockstep.node.site.share;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
 import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.share.ProtectionGap;
+import io.lockstep.proto.share.PullResponse;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +25,19 @@ public final class PeerProtectionRules {
                 .findFirst();
     }
 
-    static Optional<String> exposure(Protection here, String peer, Protection there) {
+    /**
+     * Returns why a link must not merge this response. A running link continues despite a gap. It does not start with one,
+     * nor start again after a restore of either site, which may have taken that site's users away.
+     */
+    static Optional<String> hold(Protection here, Peer peer, PullResponse response) {
+        boolean isRunning =
+                peer.getOrigin() != 0 && peer.getOrigin() == response.getPage().getOrigin() && !peer.getRestored();
+        return isRunning || !response.hasProtection()
+                ? Optional.empty()
+                : exposure(here, peer.getSite(), response.getProtection());
+    }
+
+    private static Optional<String> exposure(Protection here, String peer, Protection there) {
         return ProtectionGap.ofPeers("this site", here, "site " + peer, there);
     }
 

@@ -145,12 +145,9 @@ final class PullLinkDriver implements AutoCloseable {
                 }));
     }
 
-    /** A link that has never merged a page starts only between equally protected sites. A running one continues. */
     private void onResponse(PullResponse response, List<String> detour, long nowNanos) {
         peerProtection = response.hasProtection() ? response.getProtection() : null;
-        Optional<String> exposure = peer.getOrigin() == 0 && response.hasProtection()
-                ? PeerProtectionRules.exposure(setup.node().protection(), peer.getSite(), response.getProtection())
-                : Optional.empty();
+        Optional<String> exposure = PeerProtectionRules.hold(setup.node().protection(), peer, response);
         if (exposure.isPresent()) {
             needsPermit = false;
             stateMachine.onPullFailed(LinkFailureClassifier.ofExposure(peer, exposure.get()), nowNanos);
