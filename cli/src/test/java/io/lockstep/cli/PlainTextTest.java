@@ -155,6 +155,8 @@ final class PlainTextTest {
         KvRun atB = withTls(b.recorded());
         run(atA, "status", "endpoint status --cluster", "endpoint health --cluster", "endpoint hashkv --cluster");
         run(atA, "defrag --cluster", "lag --count 1", "upgrade finish", "recover", "snapshot save backup.db");
+        run(atA, "check perf --duration 1s", "move-leader a");
+        assertThat(atA.runLine("snapshot import copy.db").err()).contains("auth is enabled there");
         assertThat(atA.runWithInput("endpoint health --cluster\n", "shell").exitCode())
                 .isZero();
 
@@ -217,6 +219,11 @@ final class PlainTextTest {
         assertThat(withTls(a.recorded()).runLine("site verify").err()).contains(skipped, "--other-endpoints");
         assertThat(withTls(a.recorded()).runLine("site status").toString())
                 .contains("can't check whether its standby has taken over", skipped);
+
+        atB.done("site promote --force --yes");
+        SOON.until(() -> withoutTls(a).runLine("put p/late x").exitCode() != 0);
+        withTls(a.recorded()).done("site promote --force --yes");
+        run(withTls(a.recorded()), "put p/later x");
         assertThat(b.wasCalled()).isFalse();
         assertNoPlainText("the commands");
     }

@@ -164,9 +164,11 @@ public final class SiteLeadershipGuard implements AutoCloseable {
         return new RemoteSitePoller(self, fence, site, others.clientOf(endpointsOf(site)));
     }
 
-    /** This site has followed its former source at those very endpoints. It has only discovered all others. */
+    /** An operator gave the endpoints of a guarded former source. All others may have been discovered. */
     private List<String> endpointsOf(Site site) {
-        return site.equals(others.record().getFormerSource()) ? callable(site) : others.usable(callable(site));
+        return site.getGuarded() && site.equals(others.record().getFormerSource())
+                ? callable(site)
+                : others.usable(callable(site));
     }
 
     /** The record also holds endpoints that another site has reported, and those may be invalid. */
