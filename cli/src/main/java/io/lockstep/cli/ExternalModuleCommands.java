@@ -93,13 +93,18 @@ public final class ExternalModuleCommands {
     /** Runs an example. It takes the cluster and the user from the same variables as every other command. */
     private static int example(CommandTable.Row command, String[] words, Console console) {
         List<String> rest = new ArrayList<>(List.of(words));
-        String endpoints = takeLocalEndpoints(rest, console)
-                .orElseGet(() ->
-                        String.join(",", new ConnectionOptions().policy(console).given()));
+        String endpoints = takeLocalEndpoints(rest, console).orElseGet(() -> takeEndpoints(rest, console));
         return line(command, console)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setDefaultValueProvider(option -> ofEnvironment(option, endpoints, console))
                 .execute(rest.toArray(String[]::new));
+    }
+
+    /** Removes {@code --endpoints}, and returns the endpoints with the scheme that kv's TLS settings give them. */
+    static String takeEndpoints(List<String> words, Console console) {
+        ConnectionOptions connection = new ConnectionOptions();
+        connection.endpoints = take("--endpoints", words);
+        return String.join(",", connection.policy(console).given());
     }
 
     private static int bench(CommandTable.Row command, String[] words, Console console) {

@@ -118,4 +118,13 @@ final class NodeOptionTest {
         assertThat(ExternalModuleCommands.takeLocalEndpoints(words, console)).contains(endpoint(3));
         assertThat(words).containsExactly("load", "--mix", "get");
     }
+
+    @Test
+    void endpoints_ofAnExample_useTlsIfAVariableAsksForIt() {
+        Console console = new KvRun(Map.of("ETCDCTL_INSECURE_TRANSPORT", "false"), folder).console();
+        List<String> words = new ArrayList<>(List.of("bank", "--endpoints", "a:1,http://b:2"));
+
+        assertThat(ExternalModuleCommands.takeEndpoints(words, console)).isEqualTo("https://a:1,http://b:2");
+        assertThat(words).containsExactly("bank");
+    }
 }
