@@ -64,8 +64,6 @@
     <lincheck.version>3.7</lincheck.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <zookeeper.version>3.10.0</zookeeper.version>
-    <snappy.version>1.1.10.13</snappy.version>
 
     <!-- The build has no compiler warnings: a check is an error, or off. These are off, being matters of taste, or right here by
          design: arrays in records that never leave a package, futures that are only followed, identity where it is meant. -->
@@ -225,23 +223,6 @@
             <artifactId>jline-native</artifactId>
           </exclusion>
         </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.zookeeper</groupId>
-        <artifactId>zookeeper</artifactId>
-        <version>${zookeeper.version}</version>
-        <exclusions>
-          <!-- TLS in native code, for five platforms. -->
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-tcnative-boringssl-static</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.xerial.snappy</groupId>
-        <artifactId>snappy-java</artifactId>
-        <version>${snappy.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -45,11 +45,6 @@
       <artifactId>lockstep-jepsen</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <version>${jetcd.version}</version>
-    </dependency>
-    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>
@@ -100,17 +95,6 @@
       <groupId>tools.profiler</groupId>
       <artifactId>jfr-converter</artifactId>
     </dependency>
-    <!-- ZooKeeper's server and client, for comparisons. -->
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-    </dependency>
-    <!-- ZooKeeper's server needs this library, but does not bring it in. -->
-    <dependency>
-      <groupId>org.xerial.snappy</groupId>
-      <artifactId>snappy-java</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
@@ -139,7 +123,7 @@
             <kv.node.jvm>${project.basedir}/src/test/conf/node.jvm</kv.node.jvm>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- Null servers and ZooKeeper run for seconds in these tests, so verifying and optimising their code does not pay. -->
+            <!-- Servers run for seconds in these tests, so verifying and optimising their code does not pay. -->
             <JAVA_TOOL_OPTIONS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dio.netty.jfr.enabled=false</JAVA_TOOL_OPTIONS>
           </environmentVariables>
         </configuration>

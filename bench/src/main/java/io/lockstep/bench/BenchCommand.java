@@ -15,18 +15,8 @@ import picocli.CommandLine.Spec;
         subcommands = {
             LoadCommand.class,
             CompareCommand.class,
-            JavaClientCommand.class,
-            ExactlyOnceCommand.class,
-            OverloadCommand.class,
-            WatchCommand.class,
-            LeasesCommand.class,
-            KeyCountScalingCommand.class,
             LargeDatasetCommand.class,
-            LargeRangeReadCommand.class,
-            MaintenanceImpactCommand.class,
             FailoverCommand.class,
-            HungDiskCommand.class,
-            RollingRestartCommand.class,
             StandbyCommand.class,
             SharedPrefixCommand.class,
             ProfileCommand.class,
@@ -42,7 +32,7 @@ public final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 command.commandLine(),
-                "name a benchmark: load, compare, client, outcomes, overload, watch, leases, growth, large, list, upkeep, failover, hung-disk, restarts, standby, sharing, profile, micro or null-server");
+                "name a benchmark: load, compare, large, failover, standby, sharing, profile, micro or null-server");
     }
 
     /** Runs the benchmarks without the rest of {@code kv}. The null server's process starts here. */

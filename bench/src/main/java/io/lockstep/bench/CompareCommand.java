@@ -15,10 +15,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -111,16 +109,17 @@ final class CompareCommand extends MeasurementCommand {
             split = ",",
             defaultValue = "put,get,stale-get",
             paramLabel = "MIX",
-            description = "Loads to run, as in \"kv bench load\".")
+            description =
+                    "Loads to run, as in \"kv bench load\". Further loads are watched-put, which also waits for the event at the key's watcher, and java-put, which uses the Java client.")
     List<String> mixes = List.of();
 
     @Option(
             names = "--subject",
             paramLabel = "SYSTEM",
-            description = "System to measure: lockstep, lockstep=OPTIONS (with more JVM options; -cp selects another"
-                    + " build), installed=FOLDER (an unpacked tarball),"
-                    + " patched=FILE (Lockstep with a patch of its sources), archiving (Lockstep with an archive in a folder), etcd, etcd=BINARY, zookeeper or"
-                    + " null.")
+            description =
+                    "System to measure: lockstep, lockstep=OPTIONS (with more JVM options; -cp selects another"
+                            + " build), installed=FOLDER (an unpacked tarball),"
+                            + " patched=FILE (Lockstep with a patch of its sources), archiving (Lockstep with an archive in a folder), etcd, etcd=BINARY or null.")
     String subject = "lockstep";
 
     @Option(
@@ -209,7 +208,6 @@ final class CompareCommand extends MeasurementCommand {
         SystemUnderTest subjectSystem = checked(() -> servers.named(subject));
         SystemUnderTest peerSystem = checked(() -> servers.named(peer));
         for (SystemUnderTest system : List.of(subjectSystem, peerSystem)) {
-            requireServed(loads, system);
             if (followers && !system.hasFollowers()) {
                 throw usage("--followers: " + system.label() + " does not report which members are followers");
             }
@@ -352,17 +350,5 @@ final class CompareCommand extends MeasurementCommand {
                 .filter(warmUp -> !warmUp.rested())
                 .map(WarmUp::summary)
                 .toList();
-    }
-
-    private void requireServed(List<LoadSpec> loads, SystemUnderTest system) {
-        for (LoadSpec load : loads) {
-            if (!system.serves(load.mix())) {
-                throw usage("--mix: " + system.label() + " has no " + load.mix() + "; compare it by "
-                        + Arrays.stream(WorkloadMix.values())
-                                .filter(system::serves)
-                                .map(WorkloadMix::label)
-                                .collect(Collectors.joining(", ")));
-            }
-        }
     }
 }

@@ -5,7 +5,6 @@ import static io.lockstep.bench.compare.NumberFormatting.figure;
 import io.lockstep.bench.compare.MinMedianMax;
 import io.lockstep.bench.compare.RoundResults;
 import io.lockstep.bench.compare.SystemUnderTest;
-import io.lockstep.bench.failover.Fault;
 import io.lockstep.bench.failover.SteadyWriter;
 import io.lockstep.bench.slow.Outcome;
 import io.lockstep.bench.slow.RunSize;
@@ -176,14 +175,16 @@ final class FailoverCommand extends ClusterBenchCommand {
         LoopbackCluster cluster = start(system());
         SteadyWriter writer =
                 own(new SteadyWriter(connect(cluster, 1), cluster.endpoints().size()));
-        RoundResults<Double> gaps = RoundResults.of(rounds, Fault.kill(cluster), (kill, round) -> {
+        RoundResults<Double> gaps = RoundResults.of(rounds, cluster, (same, round) -> {
             TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
             int leader = cluster.leader();
-            return kill.hit(leader, since -> {
-                double millis = writer.awaitWriteSince(since, TIMEOUT_SECONDS) / 1e6;
-                printLine("%2d: killed the leader n%d; writes resumed after %,.0f ms", round, leader + 1, millis);
-                return millis;
-            });
+            long killNanos = System.nanoTime();
+            cluster.kill(leader);
+            double millis = writer.awaitWriteSince(killNanos, TIMEOUT_SECONDS) / 1e6;
+            printLine("%2d: killed the leader n%d; writes resumed after %,.0f ms", round, leader + 1, millis);
+            cluster.restart(leader);
+            cluster.awaitReady();
+            return millis;
         });
         return verdict(MinMedianMax.of(gaps.results()), writer.stop());
     }

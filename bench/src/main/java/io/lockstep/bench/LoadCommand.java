@@ -102,6 +102,7 @@ final class LoadCommand extends MeasurementCommand {
     @Override
     boolean measure() throws IOException, InterruptedException {
         List<LoadSpec> specs = checked(() -> options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds));
+        specs.forEach(spec -> checked(spec.mix()::requirePlain));
         LoadSpec.Target target = checked(() -> target(specs));
         requireWritable("--json", json);
         LoadGenerator generator = new LoadGenerator(own(new GrpcConnections(target)));

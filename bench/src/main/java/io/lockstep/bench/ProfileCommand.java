@@ -59,7 +59,7 @@ final class ProfileCommand extends ClusterBenchCommand {
         if (!(system instanceof SystemUnderTest.Lockstep)) {
             throw usage("--system is " + system.label() + "; only lockstep can be profiled");
         }
-        WorkloadMix calls = checked(() -> WorkloadMix.ofLabel(mix));
+        WorkloadMix calls = checked(() -> WorkloadMix.ofLabel(mix).requirePlain());
         LoadSpec warmUp = load(calls, Comparison.WARM_UP_CLIENTS, 0, 0, warmupSeconds, options);
         LoadSpec load = load(calls, clients, 0, PAUSE_SECONDS, seconds, options);
         requireWritable("--html", html);

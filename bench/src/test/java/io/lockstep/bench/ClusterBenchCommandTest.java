@@ -29,46 +29,6 @@ class ClusterBenchCommandTest {
     @Test
     @Tag("soak")
     @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    void list_ofAFewChunks_equalsTheSingleAnswer() {
-        assertThat(execute("list --megabytes 2")).as(err.toString()).isZero();
-        assertThat(out.toString())
-                .contains("200 keys of 10,000 bytes written", "merged, the chunks equal the single answer")
-                .containsPattern("RangeStream, keys only +\\d");
-    }
-
-    @Test
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    void growth_ofFewKeys_printsAllItsTables() {
-        int exit = execute(
-                "growth --system null --keys 5000 --few 100 --pairs 1 --seconds 1 --first-warmup 0 --clients 4");
-
-        assertThat(exit).as(err.toString()).isZero();
-        assertThat(out.toString())
-                .contains("5,000 keys written in")
-                .containsPattern("put per second +[1-9][\\d,.]* +[1-9][\\d,.]* +\\d+\\.\\d\\d")
-                .containsPattern("get, µs of the members' CPU +[1-9]")
-                .containsPattern("memory of a member, MiB +[1-9]")
-                .containsPattern("first 100, and the count +\\d")
-                .containsPattern("up to 800 taken +\\d+\\.\\d+ +\\d+\\.\\d+")
-                .contains("all members answer linearizable reads after");
-    }
-
-    @Test
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    void upkeep_ofAShortHistory_measuresPutsNextToIt() {
-        int exit = execute("upkeep --revisions 100 --seconds 1 --clients 4");
-
-        assertThat(exit).as(err.toString()).isZero();
-        assertThat(out.toString())
-                .containsPattern("(?m)^during a compaction .* 0$")
-                .containsPattern("(?m)^during snapshots .* 0$");
-    }
-
-    @Test
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void large_ofFewKeys_measuresLoadsAndTasks() {
         int exit = execute("large --keys 600 --seconds 1");
 
@@ -79,50 +39,11 @@ class ClusterBenchCommandTest {
     }
 
     @Test
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    void client_ofOneRound_comparesWithJetcd() {
-        execute("client --peer null --rounds 1 --seconds 1 --first-warmup 0");
-        assertThat(out.toString())
-                .as(err.toString())
-                .contains("put, jetcd on null")
-                .containsPattern("(?m)^put, numbered +1 +[1-9].* 0$");
-    }
-
-    @Test
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    void outcomes_ofOneRound_countsTheAdditions() {
-        // The exit code depends on the client's default timeout, and so on the speed of the machine.
-        execute("outcomes --rounds 1");
-        assertThat(out.toString())
-                .as(err.toString())
-                .contains("was killed", "was frozen")
-                .containsPattern("stored sum\\s+[1-9]");
-    }
-
-    @Test
     void failover_ofOneRound_losesNothing() {
         int exit = execute("failover --rounds 1 --wanted 60000");
 
         assertThat(exit).as(out + err.toString()).isZero();
         assertThat(out.toString()).containsPattern(" 1: killed the leader n[123]; writes resumed after [1-9]");
-    }
-
-    /** A member that stops gives its calls 2 s, which other tests may take from it. So this one may try twice. */
-    @Test
-    @Timeout(420)
-    void restarts_ofAllMembers_failNoPut() {
-        String words = "restarts --rate 50 --first-warmup 0 --pause 0 --seconds 1";
-        int exit = execute(words);
-        if (out.toString().contains("the first put that failed")) {
-            exit = execute(words);
-        }
-
-        assertThat(exit).as(out + err.toString()).isZero();
-        assertThat(out.toString())
-                .contains("n1 was down for", "n2 was down for", "n3 was down for")
-                .containsPattern("(?m)^during the restarts .* 0$");
     }
 
     @Test
@@ -152,11 +73,10 @@ class ClusterBenchCommandTest {
 
     @Test
     void clusterCommand_withAWrongOption_isAUsageErrorAndStartsNothing() {
-        assertThat(execute("growth --keys 10")).isEqualTo(CommandLine.ExitCode.USAGE);
-        assertThat(err.toString()).startsWith("--keys is 10; allowed are 5000 to 10000000");
+        assertThat(execute("profile --mix java-put")).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(err.toString()).startsWith("the load java-put runs only in \"kv bench compare\"");
         assertThat(execute("failover --rounds 0")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(execute("standby --rate 0")).isEqualTo(CommandLine.ExitCode.USAGE);
-        assertThat(execute("upkeep --clients 0")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(execute("profile --system null")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(folder).isEmptyDirectory();
     }

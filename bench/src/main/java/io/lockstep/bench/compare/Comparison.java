@@ -1,10 +1,13 @@
 package io.lockstep.bench.compare;
 
 import io.lockstep.bench.load.GrpcConnections;
+import io.lockstep.bench.load.JavaClientPuts;
 import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.bench.load.WatchedPuts;
+import io.lockstep.bench.load.WorkloadMix;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.ProcessUsage;
 import java.io.IOException;
@@ -177,17 +180,28 @@ public final class Comparison {
         if (followersOnly && side.system().hasFollowers()) {
             endpoints.remove(side.system().leaderOf(cluster));
         }
-        try (LoadClient client = side.system().connectLean(endpoints)) {
+        try (LoadClient client = connect(side.system(), endpoints, load)) {
             return under(client, cluster, load.reseeded(++runs), () -> compactAndSettle(side.system(), cluster));
         }
+    }
+
+    /** The null server gets plain puts in place of those that need a client of their own. */
+    private static LoadClient connect(SystemUnderTest system, List<String> endpoints, LoadSpec load)
+            throws InterruptedException {
+        if (system.hasFollowers() && load.mix() == WorkloadMix.WATCHED_PUT) {
+            return new WatchedPuts(system.connect(LoadSpec.Target.of(endpoints, 1)), load.keys());
+        }
+        if (system.hasFollowers() && load.mix() == WorkloadMix.JAVA_PUT) {
+            return new JavaClientPuts(endpoints, system.clientTls());
+        }
+        return system.connectLean(endpoints);
     }
 
     /** Compacts as Kubernetes does. Without that, a layout that defers its work would look faster than it is. */
     private static void compactAndSettle(SystemUnderTest system, LoopbackCluster cluster)
             throws IOException, InterruptedException {
-        if (system.keepsHistory()) {
-            try (GrpcConnections connections =
-                    (GrpcConnections) system.connect(LoadSpec.Target.of(cluster.endpoints(), 1))) {
+        if (system.hasFollowers()) {
+            try (GrpcConnections connections = system.connect(LoadSpec.Target.of(cluster.endpoints(), 1))) {
                 connections.compactAll();
             }
         }

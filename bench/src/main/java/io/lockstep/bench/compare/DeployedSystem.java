@@ -5,6 +5,7 @@ import io.lockstep.bench.load.LeanConnections;
 import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.client.ClientTls;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.CpuLimitInjector;
 import io.lockstep.harness.server.ServerKind;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,11 @@ public record DeployedSystem(
     @Override
     public LoadClient connectLean(List<String> endpoints) {
         return new LeanConnections(endpoints, client());
+    }
+
+    @Override
+    public Optional<ClientTls> clientTls() {
+        return Optional.ofNullable(tls).map(MutualTls::clientFiles);
     }
 
     @Override

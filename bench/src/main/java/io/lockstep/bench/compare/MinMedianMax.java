@@ -2,7 +2,6 @@ package io.lockstep.bench.compare;
 
 import static io.lockstep.bench.compare.NumberFormatting.figure;
 
-import io.lockstep.text.TextTable;
 import java.util.List;
 
 /** The minimum, median and maximum of some values. The median of an even number is the mean of the middle two. */
@@ -16,11 +15,6 @@ public record MinMedianMax(double least, double median, double greatest) {
         int middle = sorted.size() / 2;
         double median = sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
         return new MinMedianMax(sorted.get(0), median, sorted.get(sorted.size() - 1));
-    }
-
-    /** Adds a row of four cells: the label, the minimum, the median and the maximum. */
-    public void addTo(TextTable table, String label, String format) {
-        table.row(label, figure(format, least), figure(format, median), figure(format, greatest));
     }
 
     /** Returns the minimum and the maximum, as in "0.95 to 1.10". */

@@ -3,6 +3,7 @@ package io.lockstep.bench.compare;
 import io.lockstep.bench.http2.Sockets;
 import io.lockstep.cli.certs.CertificateAuthority;
 import io.lockstep.cli.certs.CertificateSubject;
+import io.lockstep.client.ClientTls;
 import io.lockstep.node.base.tls.OutgoingTls;
 import io.lockstep.proto.file.DurableFiles;
 import io.netty.handler.ssl.SslContext;
@@ -35,11 +36,13 @@ public final class MutualTls implements AutoCloseable {
         } catch (GeneralSecurityException e) {
             throw new IOException("this Java can't make certificates: " + e.getMessage(), e);
         }
-        client = OutgoingTls.context(
-                Optional.of(file("ca.crt")),
-                Optional.of(file("client.crt")),
-                Optional.of(file("client.key")),
-                Sockets.hasNativeTls());
+        ClientTls files = clientFiles();
+        client = OutgoingTls.context(files.ca(), files.certificate(), files.key(), Sockets.hasNativeTls());
+    }
+
+    ClientTls clientFiles() {
+        return new ClientTls(
+                Optional.of(file("ca.crt")), Optional.of(file("client.crt")), Optional.of(file("client.key")));
     }
 
     SslContext client() {

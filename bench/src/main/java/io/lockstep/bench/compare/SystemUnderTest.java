@@ -5,8 +5,7 @@ import io.lockstep.bench.load.LeanConnections;
 import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.WorkloadMix;
-import io.lockstep.bench.load.ZooKeeperSessions;
+import io.lockstep.client.ClientTls;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.ChildJvmCommand;
 import io.lockstep.harness.server.CdsArchive;
@@ -21,10 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.zookeeper.Version;
 
 /** A system that can be measured, and how its members are started. */
 public interface SystemUnderTest extends LoopbackCluster.Servers {
@@ -43,20 +42,25 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
     }
 
     @Override
-    default boolean answers(String endpoint) throws IOException {
+    default boolean answers(String endpoint) {
         try (LoadClient client = connect(new LoadSpec.Target(List.of(endpoint), 1))) {
             return client.isServed();
         }
     }
 
     /** Opens the connections through which a load calls the members. */
-    default LoadClient connect(LoadSpec.Target target) throws IOException {
+    default GrpcConnections connect(LoadSpec.Target target) {
         return new GrpcConnections(target);
     }
 
     /** Opens the connections of a comparison: one to each endpoint, from the cheapest client that there is. */
-    default LoadClient connectLean(List<String> endpoints) throws IOException {
+    default LoadClient connectLean(List<String> endpoints) {
         return new LeanConnections(endpoints, null);
+    }
+
+    /** Returns the files with which a client calls the members; empty without TLS. */
+    default Optional<ClientTls> clientTls() {
+        return Optional.empty();
     }
 
     /** Returns the number of the leader, from 0. */
@@ -81,17 +85,7 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
                 : Stream.concat(quick.stream(), javaOptions.stream()).toList();
     }
 
-    /** Whether the system supports the calls of this load. */
-    default boolean serves(WorkloadMix mix) {
-        return true;
-    }
-
-    /** Whether it keeps old versions until they are compacted. The systems that do also report their leader. */
-    default boolean keepsHistory() {
-        return hasFollowers();
-    }
-
-    /** Whether its members report their leader through etcd's API. */
+    /** Whether it is a real cluster, which has a leader, a history and watches. */
     default boolean hasFollowers() {
         return true;
     }
@@ -243,47 +237,6 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
         }
     }
 
-    /** ZooKeeper, the closest relative of etcd on the JVM, from the class path of this process. */
-    record ZooKeeper() implements SystemUnderTest {
-        @Override
-        public String label() {
-            return "zookeeper " + Version.getVersion();
-        }
-
-        @Override
-        public List<String> command(ServerKind.Launch launch) {
-            List<String> command = new ArrayList<>(java());
-            command.addAll(List.of(
-                    "-Xmx1g",
-                    ZooKeeperMember.class.getName(),
-                    launch.member().name(),
-                    launch.dataFolder().toString(),
-                    Integer.toString(launch.member().clientPort()),
-                    launch.initialCluster()));
-            return command;
-        }
-
-        @Override
-        public LoadClient connect(LoadSpec.Target target) throws IOException {
-            return new ZooKeeperSessions(target);
-        }
-
-        @Override
-        public LoadClient connectLean(List<String> endpoints) throws IOException {
-            return connect(LoadSpec.Target.of(endpoints, 1));
-        }
-
-        @Override
-        public boolean serves(WorkloadMix mix) {
-            return ZooKeeperSessions.serves(mix);
-        }
-
-        @Override
-        public boolean hasFollowers() {
-            return false;
-        }
-    }
-
     /** The null server, in one process. */
     record Null() implements SystemUnderTest {
         @Override
@@ -336,18 +289,13 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
         }
 
         @Override
-        public LoadClient connect(LoadSpec.Target target) throws IOException {
+        public GrpcConnections connect(LoadSpec.Target target) {
             return system.connect(target);
         }
 
         @Override
-        public LoadClient connectLean(List<String> endpoints) throws IOException {
+        public LoadClient connectLean(List<String> endpoints) {
             return system.connectLean(endpoints);
-        }
-
-        @Override
-        public boolean serves(WorkloadMix mix) {
-            return system.serves(mix);
         }
     }
 
@@ -363,7 +311,7 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
 
     /**
      * Returns the system with this name: lockstep, lockstep=OPTIONS (with more JVM options), installed=FOLDER,
-     * patched=FILE, zookeeper, null, etcd (from ETCD_BIN, or else the PATH) or etcd=BINARY.
+     * patched=FILE, null, etcd (from ETCD_BIN, or else the PATH) or etcd=BINARY.
      *
      * @throws IllegalArgumentException if there is no such system
      */
@@ -383,8 +331,6 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
             return new Wrapped(List.of(), new Lockstep(word, javaOptions), List.of("--archive=archive"));
         } else if (word.equals("null")) {
             return new Null();
-        } else if (word.equals("zookeeper")) {
-            return new ZooKeeper();
         } else if (word.equals("etcd")) {
             return Etcd.of(etcdBinary());
         } else if (word.startsWith("etcd=")) {
@@ -392,7 +338,7 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
         }
         throw new IllegalArgumentException(
                 "unknown system " + word
-                        + ": choose from lockstep, lockstep=OPTIONS, installed=FOLDER, patched=FILE, archiving, etcd, etcd=BINARY, zookeeper and null");
+                        + ": choose from lockstep, lockstep=OPTIONS, installed=FOLDER, patched=FILE, archiving, etcd, etcd=BINARY and null");
     }
 
     private static Path etcdBinary() {

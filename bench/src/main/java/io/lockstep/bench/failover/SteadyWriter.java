@@ -39,11 +39,6 @@ public final class SteadyWriter implements AutoCloseable {
 
     private long newestAnswerNanos = newestBegunNanos;
 
-    /** Guarded by this: the longest pause between acknowledgements since {@link #forgetPauses}, and when it ended. */
-    private long longestPauseNanos;
-
-    private long pauseEndNanos;
-
     /** Guarded by this: the total length of the outages that have ended. */
     private long pastOutagesNanos;
 
@@ -80,10 +75,6 @@ public final class SteadyWriter implements AutoCloseable {
         if (beginNanos - newestBegunNanos > 0) {
             newestBegunNanos = beginNanos;
             long nowNanos = System.nanoTime();
-            if (nowNanos - newestAnswerNanos > longestPauseNanos) {
-                longestPauseNanos = nowNanos - newestAnswerNanos;
-                pauseEndNanos = nowNanos;
-            }
             pastOutagesNanos = outageNanos(nowNanos);
             newestAnswerNanos = nowNanos;
             notifyAll();
@@ -94,16 +85,6 @@ public final class SteadyWriter implements AutoCloseable {
     public synchronized long outageNanos(long nowNanos) {
         long pauseNanos = nowNanos - newestAnswerNanos;
         return pastOutagesNanos + (pauseNanos > OUTAGE_NANOS ? pauseNanos : 0);
-    }
-
-    /** Only pauses from now on count for {@link #endOfLongestPause}. */
-    public synchronized void forgetPauses() {
-        longestPauseNanos = 0;
-    }
-
-    /** Returns when the longest pause between acknowledgements ended, as a value of {@link System#nanoTime}. */
-    public synchronized long endOfLongestPause() {
-        return pauseEndNanos;
     }
 
     /**

@@ -4,50 +4,33 @@ import io.grpc.stub.StreamObserver;
 import io.lockstep.api.LeaseGrpc.LeaseStub;
 import io.lockstep.api.LeaseKeepAliveRequest;
 import io.lockstep.api.LeaseKeepAliveResponse;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /** The keep-alive stream to one endpoint. The pacer sends renewals, and gRPC's threads receive the responses. */
 final class KeepAliveStream {
     private final LeaseStub stub;
     private final long firstId;
-    private final AtomicLongArray aliveSince;
-    private final Renewals renewals;
-    /** The send time of each unanswered renewal, by lease number. Guarded by this, like the stream. */
-    private final Map<Integer, Long> sent = new HashMap<>();
+    private final AtomicLong renewals;
+    /** The numbers of the leases whose renewal is in flight. Guarded by this, like the stream. */
+    private final Set<Integer> sent = new HashSet<>();
     /** The leases whose latest renewal was in flight when the stream failed. */
     private final Set<Integer> failed = new HashSet<>();
 
     private @Nullable StreamObserver<LeaseKeepAliveRequest> stream;
-    private boolean over;
 
-    /** The counts of all streams. The pacer and gRPC's threads write them, and the command's thread reads them. */
-    static final class Renewals {
-        final AtomicLong answered = new AtomicLong();
-        final AtomicLong gone = new AtomicLong();
-        final AtomicLong late = new AtomicLong();
-        final AtomicLong broken = new AtomicLong();
-    }
-
-    KeepAliveStream(LeaseStub stub, long firstId, AtomicLongArray aliveSince, Renewals renewals) {
+    /** @param renewals counts the successful renewals */
+    KeepAliveStream(LeaseStub stub, long firstId, AtomicLong renewals) {
         this.stub = stub;
         this.firstId = firstId;
-        this.aliveSince = aliveSince;
         this.renewals = renewals;
     }
 
     synchronized void renew(int number) {
-        if (over) {
-            return;
-        }
-        if (sent.containsKey(number)) {
-            renewals.late.incrementAndGet();
+        if (!sent.add(number)) {
             return;
         }
         StreamObserver<LeaseKeepAliveRequest> open = stream;
@@ -56,7 +39,6 @@ final class KeepAliveStream {
             stream = open;
         }
         failed.remove(number);
-        sent.put(number, System.nanoTime());
         open.onNext(LeaseKeepAliveRequest.newBuilder().setID(firstId + number).build());
     }
 
@@ -64,40 +46,23 @@ final class KeepAliveStream {
         List.copyOf(failed).forEach(this::renew);
     }
 
-    /** Stops renewing. Responses to the renewals in flight are still counted. */
-    synchronized void end() {
-        over = true;
-        if (stream != null) {
-            stream.onCompleted();
-            stream = null;
-        }
-    }
-
     private final class Answers implements StreamObserver<LeaseKeepAliveResponse> {
         @Override
         public void onNext(LeaseKeepAliveResponse answer) {
-            int number = (int) (answer.getID() - firstId);
-            Long since;
             synchronized (KeepAliveStream.this) {
-                since = sent.remove(number);
+                sent.remove((int) (answer.getID() - firstId));
             }
-            if (answer.getTTL() <= 0) {
-                renewals.gone.incrementAndGet();
-            } else if (since != null) {
-                aliveSince.set(number, since);
-                renewals.answered.incrementAndGet();
+            if (answer.getTTL() > 0) {
+                renewals.incrementAndGet();
             }
         }
 
         @Override
         public void onError(Throwable error) {
             synchronized (KeepAliveStream.this) {
-                if (!over) {
-                    renewals.broken.incrementAndGet();
-                    stream = null;
-                    failed.addAll(sent.keySet());
-                    sent.clear();
-                }
+                stream = null;
+                failed.addAll(sent);
+                sent.clear();
             }
         }
 

@@ -18,15 +18,15 @@ import io.lockstep.bench.load.Pacer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
  * Many leases with one key each, kept alive over one stream to each endpoint. Each lease is renewed about three times
- * per TTL, and the renewals are spread evenly. A lease has at most one renewal in flight. Its TTL counts from the time
- * when its last acknowledged request was sent.
+ * per TTL, and the renewals are spread evenly. A lease has at most one renewal in flight.
  */
 public final class LeaseLoad implements AutoCloseable {
     private static final int GRANTS_AT_A_TIME = 64;
@@ -36,39 +36,31 @@ public final class LeaseLoad implements AutoCloseable {
     /** Failed renewals are repeated twice a second, as by etcd's client. */
     private static final int TICKS_PER_RETRY = TICKS_PER_SECOND / 2;
 
-    private static final long NOT_GRANTED = Long.MIN_VALUE;
-
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<KeepAliveStream> streams = new ArrayList<>();
     private final int count;
     private final int ttlSeconds;
     /** Lease ids are consecutive from this one, so a lease's number follows from its id. */
     private final long firstId = ThreadLocalRandom.current().nextLong(1L << 40, 1L << 60);
-    /** When each lease's last acknowledged request was sent, in nanoseconds. gRPC's threads write and read it. */
-    private final AtomicLongArray aliveSince;
+    /** The numbers of the leases that exist. gRPC's threads add them. */
+    private final Set<Integer> granted = ConcurrentHashMap.newKeySet();
 
-    private final LeaseExpiryWatcher expiries;
     private final int slots;
-    private final KeepAliveStream.Renewals renewals = new KeepAliveStream.Renewals();
+    private final AtomicLong renewals = new AtomicLong();
     private final Pacer pacer = new Pacer("bench-leases", TICKS_PER_SECOND, (tick, dueNanos) -> renew(tick));
 
     /** Connects to the endpoints. {@link #grant} creates the leases. */
     public LeaseLoad(List<String> endpoints, int count, int ttlSeconds) {
         this.count = count;
         this.ttlSeconds = ttlSeconds;
-        this.aliveSince = new AtomicLongArray(count);
-        for (int number = 0; number < count; number++) {
-            aliveSince.set(number, NOT_GRANTED);
-        }
         this.slots = ttlSeconds * TICKS_PER_SECOND / RENEWALS_PER_TTL;
         for (String endpoint : endpoints) {
             ManagedChannel channel = NettyChannelBuilder.forTarget("dns:///" + endpoint)
                     .usePlaintext()
                     .build();
             channels.add(channel);
-            streams.add(new KeepAliveStream(LeaseGrpc.newStub(channel), firstId, aliveSince, renewals));
+            streams.add(new KeepAliveStream(LeaseGrpc.newStub(channel), firstId, renewals));
         }
-        this.expiries = new LeaseExpiryWatcher(channels.get(0), aliveSince, TimeUnit.SECONDS.toNanos(ttlSeconds));
         pacer.start();
     }
 
@@ -78,7 +70,6 @@ public final class LeaseLoad implements AutoCloseable {
      * @throws LoadFailedException with the first failure
      */
     public void grant() throws InterruptedException {
-        expiries.begin();
         BoundedCallBatch batch = new BoundedCallBatch("granting the leases", GRANTS_AT_A_TIME);
         for (int number = 0; number < count; number++) {
             grant(number, batch.next());
@@ -88,13 +79,12 @@ public final class LeaseLoad implements AutoCloseable {
 
     private void grant(int number, LoadClient.Completion completion) {
         ManagedChannel channel = channels.get(number % channels.size());
-        long sent = System.nanoTime();
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
                 .setID(firstId + number)
                 .setTTL(ttlSeconds)
                 .build();
         PutRequest put = PutRequest.newBuilder()
-                .setKey(LeaseExpiryWatcher.key(number))
+                .setKey(key(number))
                 .setValue(ByteString.copyFromUtf8("up"))
                 .setLease(firstId + number)
                 .build();
@@ -102,7 +92,7 @@ public final class LeaseLoad implements AutoCloseable {
                 channel.newCall(LeaseGrpc.getLeaseGrantMethod(), CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT));
         GrpcConnections.send(call, new Metadata(), request, (response, status) -> {
             if (status.isOk()) {
-                aliveSince.set(number, sent);
+                granted.add(number);
                 GrpcConnections.put(channel, put, CALL_TIMEOUT, completion);
             } else {
                 completion.done(null, status);
@@ -110,10 +100,14 @@ public final class LeaseLoad implements AutoCloseable {
         });
     }
 
+    static ByteString key(int number) {
+        return ByteString.copyFromUtf8("bench-lease/" + number);
+    }
+
     /** Renews one slot: the leases whose number equals the tick's, modulo {@link #slots}. */
     private void renew(long tick) {
         for (int number = (int) (tick % slots); number < count; number += slots) {
-            if (aliveSince.get(number) != NOT_GRANTED) {
+            if (granted.contains(number)) {
                 streams.get(number % streams.size()).renew(number);
             }
         }
@@ -122,46 +116,19 @@ public final class LeaseLoad implements AutoCloseable {
         }
     }
 
-    /** Stops the renewals, so that all leases expire. */
-    public void stopRenewals() throws InterruptedException {
-        pacer.stop();
-        streams.forEach(KeepAliveStream::end);
-    }
-
-    /** Counts the leases whose key is missing, with one linearizable read each. A broken watch does not affect it. */
+    /** Counts the leases whose key is missing, with one linearizable read each. */
     public long countEnded() {
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channels.get(0)).withDeadlineAfter(CALL_TIMEOUT);
         return IntStream.range(0, count)
-                .mapToObj(number -> RangeRequest.newBuilder()
-                        .setKey(LeaseExpiryWatcher.key(number))
-                        .build())
+                .mapToObj(
+                        number -> RangeRequest.newBuilder().setKey(key(number)).build())
                 .filter(read -> kv.range(read).getCount() == 0)
                 .count();
     }
 
-    /** Returns the expiries seen so far. */
-    public LeaseExpiryWatcher expiries() {
-        return expiries;
-    }
-
     /** Returns the number of successful renewals. */
     public long renewed() {
-        return renewals.answered.get();
-    }
-
-    /** Returns the number of renewals whose lease no longer existed. */
-    public long gone() {
-        return renewals.gone.get();
-    }
-
-    /** Returns the number of renewals that were skipped because the previous one was still in flight. */
-    public long late() {
-        return renewals.late.get();
-    }
-
-    /** Returns how often a stream failed and had to be reopened. */
-    public long broken() {
-        return renewals.broken.get();
+        return renewals.get();
     }
 
     @Override

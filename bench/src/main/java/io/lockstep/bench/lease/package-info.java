@@ -1,7 +1,4 @@
-/**
- * Grants many leases, keeps them alive, lets them expire, and checks that none expires early. The command {@code
- * leases} calls it; a pacer sends the renewals.
- */
+/** Grants leases, keeps them alive, and counts those that have ended. */
 @NullMarked
 package io.lockstep.bench.lease;
 

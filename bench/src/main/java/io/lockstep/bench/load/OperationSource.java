@@ -66,7 +66,7 @@ final class OperationSource {
     Operation next() {
         int number = keys.next();
         return switch (mix) {
-            case PUT, PUT_4K, PUT_100K -> put(number);
+            case PUT, PUT_4K, PUT_100K, WATCHED_PUT, JAVA_PUT -> put(number);
             case TXN_100 -> puts(first(number, RANGE_KEYS), first(number, RANGE_KEYS) + RANGE_KEYS);
             case TXN_SPREAD -> spreadPuts();
             case LIST_500 -> range(number, LIST_KEYS, false);

@@ -18,8 +18,6 @@ public final class OverloadGenerator {
     /** If this process falls further behind its schedule, it skips calls. They still count as offered. */
     private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long DRAIN_SECONDS = 30;
-
     private final GrpcConnections connections;
     private final OperationSource source;
     private final int ratePerSecond;
@@ -30,11 +28,9 @@ public final class OverloadGenerator {
      * The calls of one second. The caller's thread and the event loops count them.
      *
      * @param offered calls that were scheduled
-     * @param refused calls that the server refused with "too many requests"
-     * @param late calls that timed out or failed in another way
      * @param givenUp calls that were not sent, because too many were in flight or this process fell behind
      */
-    public record Second(LongAdder offered, LongAdder answered, LongAdder refused, LongAdder late, LongAdder givenUp) {}
+    public record Second(LongAdder offered, LongAdder answered, LongAdder givenUp) {}
 
     /** @param spec the kind of calls, their rate and the duration */
     public OverloadGenerator(GrpcConnections connections, LoadSpec spec) {
@@ -42,8 +38,7 @@ public final class OverloadGenerator {
         this.source = OperationSource.of(spec, 1).get(0);
         this.ratePerSecond = spec.ratePerSecond();
         for (int i = 0; i <= spec.seconds(); i++) {
-            seconds.add(
-                    new Second(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
+            seconds.add(new Second(new LongAdder(), new LongAdder(), new LongAdder()));
         }
     }
 
@@ -68,23 +63,13 @@ public final class OverloadGenerator {
         }
         connections.start(source.next(), (response, status) -> {
             free.release();
-            Second end = second(System.nanoTime() - beginNanos);
             if (status.isOk()) {
-                end.answered.increment();
-            } else if (String.valueOf(status.getDescription()).contains("too many requests")) {
-                end.refused.increment();
-            } else {
-                end.late.increment();
+                second(System.nanoTime() - beginNanos).answered.increment();
             }
         });
     }
 
     private Second second(long sinceNanos) {
         return seconds.get((int) Math.min(TimeUnit.NANOSECONDS.toSeconds(sinceNanos), seconds.size() - 1));
-    }
-
-    /** Waits until the calls in flight have ended, which their deadlines ensure. */
-    public void drain() throws InterruptedException {
-        free.tryAcquire(MAX_OUTSTANDING, DRAIN_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -31,7 +31,11 @@ public enum WorkloadMix {
     /** Linearizable reads of 500 neighbouring values of 4 KiB. */
     LIST_500(true),
     /** New connections, each with a full handshake and one stale read. */
-    CONNECT(false);
+    CONNECT(false),
+    /** Puts of keys that each have a watcher: see {@link WatchedPuts}. */
+    WATCHED_PUT(false),
+    /** Puts through the Java client. */
+    JAVA_PUT(false);
 
     private final boolean reads;
 
@@ -44,6 +48,14 @@ public enum WorkloadMix {
         return reads;
     }
 
+    /** @throws IllegalArgumentException if the load needs a client of its own, which only a comparison opens */
+    public WorkloadMix requirePlain() {
+        if (this == WATCHED_PUT || this == JAVA_PUT) {
+            throw new IllegalArgumentException("the load " + this + " runs only in \"kv bench compare\"");
+        }
+        return this;
+    }
+
     /** Returns the keys for this load. A load with a fixed value size has its own prefix. */
     public LoadSpec.KeySpec keys(LoadSpec.KeySpec usual) {
         return switch (this) {
@@ -51,14 +63,26 @@ public enum WorkloadMix {
             case PUT_100K ->
                 new LoadSpec.KeySpec(
                         Math.max(1, usual.count() / 10), usual.zipf(), 100 << 10, usual.prefix() + "k100/");
-            case PUT, GET, STALE_GET, TXN_CAS, RANGE_100, STALE_RANGE_100, MIXED, TXN_100, TXN_SPREAD, CONNECT -> usual;
+            case PUT,
+                    GET,
+                    STALE_GET,
+                    TXN_CAS,
+                    RANGE_100,
+                    STALE_RANGE_100,
+                    MIXED,
+                    TXN_100,
+                    TXN_SPREAD,
+                    CONNECT,
+                    WATCHED_PUT,
+                    JAVA_PUT -> usual;
         };
     }
 
     /** Returns a large key set for this load. With large values, the set takes 80 to 100 MB. */
     public LoadSpec.KeySpec manyKeys(LoadSpec.KeySpec usual) {
         LoadSpec.KeySpec own = keys(usual);
-        int count = this == PUT_100K ? 1_000 : this == PUT_4K || this == LIST_500 ? 20_000 : 100_000;
+        int count =
+                this == PUT_100K ? 1_000 : this == PUT_4K || this == LIST_500 || this == WATCHED_PUT ? 20_000 : 100_000;
         return new LoadSpec.KeySpec(count, own.zipf(), own.valueBytes(), own.prefix());
     }
 

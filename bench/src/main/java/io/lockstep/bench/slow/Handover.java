@@ -2,7 +2,6 @@ package io.lockstep.bench.slow;
 
 import static io.lockstep.bench.compare.NumberFormatting.figure;
 
-import io.lockstep.bench.failover.Fault;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import java.io.IOException;
@@ -28,8 +27,12 @@ final class Handover {
 
     private Handover() {}
 
-    static Outcome measure(SlowCluster cluster, Fault.Action slowDown, int seconds)
-            throws IOException, InterruptedException {
+    /** Slows down the member with this number. */
+    interface Fault {
+        void on(int member) throws IOException, InterruptedException;
+    }
+
+    static Outcome measure(SlowCluster cluster, Fault slowDown, int seconds) throws IOException, InterruptedException {
         cluster.run(SlowCluster.ALL, Loads.LIGHT_PUTS.lasting(WARMUP_SECONDS));
         int leader = cluster.leader();
         List<Integer> others = SlowCluster.others(leader);

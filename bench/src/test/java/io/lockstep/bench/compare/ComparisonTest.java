@@ -60,14 +60,17 @@ class ComparisonTest {
     }
 
     @Test
-    void run_ofZooKeeper_putsAndReads() throws Exception {
-        LoadSpec.KeySpec keys = new LoadSpec.KeySpec(50, false, 16);
-        List<LoadSpec> loads = Stream.of(WorkloadMix.PUT, WorkloadMix.GET, WorkloadMix.STALE_GET)
-                .map(mix -> new LoadSpec(mix, 2, 0, 0, 1, keys, 1))
+    void run_ofLoadsWithTheirOwnClients_usesTheClustersTls() throws Exception {
+        LoadSpec.KeySpec keys = new LoadSpec.KeySpec(250, false, 16);
+        List<LoadSpec> loads = Stream.of(WorkloadMix.WATCHED_PUT, WorkloadMix.JAVA_PUT)
+                .map(mix -> new LoadSpec(mix, 2, 0, 0, 2, keys, 1))
                 .toList();
-        Comparison.Run run =
-                new Comparison(loads, 0, false, folder, line -> {}).run(SystemUnderTest.named("zookeeper", List.of()));
-        assertThat(run.measured()).hasSize(3).allSatisfy(measured -> {
+        Comparison.Run run;
+        try (MutualTls tls = new MutualTls(folder)) {
+            run = new Comparison(loads, 0, false, folder, line -> {})
+                    .run(new DeployedSystem(SystemUnderTest.named("lockstep", JAVA_OPTIONS), tls, 0));
+        }
+        assertThat(run.measured()).hasSize(2).allSatisfy(measured -> {
             assertThat(measured.load().operations()).isPositive();
             assertThat(measured.load().errors()).isEmpty();
         });
@@ -152,7 +155,7 @@ class ComparisonTest {
         assertThatThrownBy(() -> SystemUnderTest.named("consul", List.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "unknown system consul: choose from lockstep, lockstep=OPTIONS, installed=FOLDER, patched=FILE, archiving, etcd, etcd=BINARY, zookeeper and null");
+                        "unknown system consul: choose from lockstep, lockstep=OPTIONS, installed=FOLDER, patched=FILE, archiving, etcd, etcd=BINARY and null");
         assertThatThrownBy(() -> SystemUnderTest.named("etcd=/no/such/file", List.of()))
                 .hasMessage("/no/such/file is not an executable file");
     }

@@ -3,6 +3,8 @@ package io.lockstep.bench.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -24,21 +26,20 @@ final class LeaseLoadTest {
     }
 
     @Test
-    void leases_keptAliveAndThenLeft_endOnlyThen() throws Exception {
+    void leases_keptAlive_outlastTheirTtl_andAMissingKeyIsCounted() throws Exception {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1);
                 LeaseLoad load = new LeaseLoad(endpoints(cluster), LEASES, TTL_SECONDS)) {
             load.grant();
             // Four renewals of each lease take longer than its TTL.
             await().atMost(Duration.ofSeconds(TIMEOUT_SECONDS)).until(() -> load.renewed() >= 4 * LEASES);
-            assertThat(load.expiries().count()).isZero();
-            assertThat(load.gone() + load.broken()).isZero();
             assertThat(load.countEnded()).isZero();
 
-            load.stopRenewals();
-            load.expiries().await(LEASES, TIMEOUT_SECONDS);
+            KVGrpc.newBlockingStub(cluster.channel(0))
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(LeaseLoad.key(7))
+                            .build());
 
-            assertThat(load.expiries().early()).isZero();
-            assertThat(load.countEnded()).isEqualTo(LEASES);
+            assertThat(load.countEnded()).isOne();
         }
     }
 }

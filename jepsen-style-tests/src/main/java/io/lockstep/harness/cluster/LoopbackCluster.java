@@ -93,17 +93,6 @@ public final class LoopbackCluster implements AutoCloseable {
     /** @param linkBytesPerSecond the bandwidth of each member's link to the others, in each direction; 0: no limit */
     public static LoopbackCluster start(Servers system, Path parent, long linkBytesPerSecond)
             throws IOException, InterruptedException {
-        return start(system, parent, linkBytesPerSecond, List.of());
-    }
-
-    /** Starts a cluster with each member's data in a given folder. Only the logs go below {@code parent}. */
-    public static LoopbackCluster startIn(List<Path> dataFolders, Servers system, Path parent)
-            throws IOException, InterruptedException {
-        return start(system, parent, 0, dataFolders);
-    }
-
-    private static LoopbackCluster start(Servers system, Path parent, long linkBytesPerSecond, List<Path> dataFolders)
-            throws IOException, InterruptedException {
         Failure last = new Failure(system.label() + " was not started");
         for (int attempt = 0; attempt < START_ATTEMPTS; attempt++) {
             Files.createDirectories(parent);
@@ -112,7 +101,7 @@ public final class LoopbackCluster implements AutoCloseable {
                     Files.createTempDirectory(parent, system.label().replace(' ', '-') + "-"),
                     linkBytesPerSecond == 0 ? null : new BandwidthLimitedLinks(linkBytesPerSecond));
             try {
-                cluster.launch(dataFolders);
+                cluster.launch();
                 cluster.awaitReady();
                 return cluster;
             } catch (Failure e) {
@@ -126,7 +115,7 @@ public final class LoopbackCluster implements AutoCloseable {
         throw last;
     }
 
-    private void launch(List<Path> dataFolders) throws IOException {
+    private void launch() throws IOException {
         int members = system.members();
         List<Integer> ports =
                 Stream.generate(TestPortAllocator::take).limit(2L * members).toList();
@@ -137,7 +126,7 @@ public final class LoopbackCluster implements AutoCloseable {
                     "n" + (i + 1), "127.0.0.1", ports.get(i), peerPort, "127.0.0.1:" + reachedAt));
         }
         for (ServerKind.Address address : addresses) {
-            Path data = dataFolders.isEmpty() ? folder.resolve(address.name()) : dataFolders.get(servers.size());
+            Path data = folder.resolve(address.name());
             servers.add(startEmpty(new ServerKind.Launch(address, addresses, "bench", data, false)));
         }
     }
@@ -217,13 +206,6 @@ public final class LoopbackCluster implements AutoCloseable {
     /** Restarts a stopped member on its existing data. */
     public void restart(int member) throws IOException {
         servers.set(member, servers.get(member).restart());
-    }
-
-    /** Sends a signal, such as STOP or CONT, to a member. */
-    public void signal(int member, String name) throws IOException, InterruptedException {
-        if (!servers.get(member).signal(name)) {
-            throw new Failure("member n" + (member + 1) + " of " + system.label() + " did not get SIG" + name);
-        }
     }
 
     /** Removes a member, and starts an empty one at its address. The client must use another member. */
