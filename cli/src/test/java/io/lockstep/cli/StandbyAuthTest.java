@@ -107,30 +107,48 @@ final class StandbyAuthTest {
     }
 
     @Test
-    void source_thatEnablesAuthLater_givesItsUsersToTheStandby() {
+    void key_writtenAfterARevocation_arrivesAfterIt() {
         at(source).done("user grant-role site root");
         at(standby).done(follow);
         SOON.until(() -> strangerReads("first"));
 
         at(source).done("auth enable");
+        at(source).done("put second secret" + AS_ROOT);
+        SOON.until(() -> {
+            assertThat(strangerReads("second")).isFalse();
+            return rootReads("second");
+        });
 
-        SOON.until(() -> !strangerReads("first") && rootReads("first"));
+        for (String user : List.of("ann", "bob", "eve")) {
+            at(source).done("user add " + user + ":pw" + AS_ROOT);
+            at(source).done("user grant-role " + user + " site" + AS_ROOT);
+            at(source).done("put before-" + user + " secret" + AS_ROOT);
+            SOON.until(() -> rootReads("before-" + user));
+            assertThat(reads("first --user " + user + ":pw")).isTrue();
+
+            at(source).done("user delete " + user + AS_ROOT);
+            at(source).done("put after-" + user + " secret" + AS_ROOT);
+
+            SOON.until(() -> rootReads("after-" + user));
+            assertThat(reads("first --user " + user + ":pw"))
+                    .as("a deleted user reads")
+                    .isFalse();
+        }
     }
 
     @Test
-    void standby_thatCannotGetTheUsers_neitherCopiesNorLeadsUntilItHasItsOwn() throws InterruptedException {
+    void standby_thatCannotGetTheUsers_neitherCopiesNorLeadsUntilItHasItsOwn() {
         at(standby).done(follow);
         SOON.until(() -> strangerReads("first"));
 
         at(source).done("auth enable");
+        at(source).done("put second secret" + AS_ROOT);
         SOON.untilAsserted(
                 () -> assertThat(at(standby).runLine("site status").out()).contains("problem: auth", OPEN));
         SOON.until(() -> !copies());
-        at(source).done("put second secret" + AS_ROOT);
-        Thread.sleep(500);
-        assertThat(strangerReads("second")).isFalse();
         assertThat(refused("site promote --force")).contains("anybody could write here");
         assertThat(refused("site detach")).contains("anybody could write here");
+        assertThat(strangerReads("second")).isFalse();
 
         at(standby).done("user add root:pw");
         at(standby).done("auth enable");
@@ -150,19 +168,6 @@ final class StandbyAuthTest {
                 .status(SiteStatusRequest.getDefaultInstance())
                 .getLink()
                 .getFollows();
-    }
-
-    @Test
-    void key_writtenRightAfterAuthEnable_arrivesAfterTheUsers() {
-        at(source).done("user grant-role site root");
-        at(standby).done(follow + " --with-users");
-        SOON.until(() -> strangerReads("first"));
-
-        at(source).done("auth enable");
-        at(source).done("put second secret" + AS_ROOT);
-
-        SOON.until(() -> rootReads("second"));
-        assertThat(strangerReads("second")).isFalse();
     }
 
     /** This is also the state in which 0.5.0 left a standby whose user was not root. */
@@ -219,14 +224,15 @@ final class StandbyAuthTest {
     }
 
     private boolean strangerReads(String key) {
-        return at(standby).runLine("get --consistency stale " + key).out().contains("secret");
+        return reads(key);
     }
 
     private boolean rootReads(String key) {
-        return at(standby)
-                .runLine("get --consistency stale " + key + AS_ROOT)
-                .out()
-                .contains("secret");
+        return reads(key + AS_ROOT);
+    }
+
+    private boolean reads(String arguments) {
+        return at(standby).runLine("get --consistency stale " + arguments).out().contains("secret");
     }
 
     private KvRun at(EmbeddedCluster site) {

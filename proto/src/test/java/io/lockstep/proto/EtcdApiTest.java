@@ -85,6 +85,7 @@ class EtcdApiTest {
                         Map.entry("field etcdserverpb.WatchCreateRequest.with_timeline", "1001 bool"),
                         Map.entry("field etcdserverpb.WatchResponse.timeline", "1001 fixed64"),
                         Map.entry("field etcdserverpb.WatchResponse.mark", "1002 fixed64"),
+                        Map.entry("field etcdserverpb.WatchResponse.auth_revision", "1003 optional uint64"),
                         Map.entry("field etcdserverpb.StatusResponse.lockstep_version", "1001 string"),
                         Map.entry("field etcdserverpb.StatusResponse.feature_level", "1002 uint32"),
                         Map.entry("field etcdserverpb.StatusResponse.known_feature_level", "1003 uint32"),

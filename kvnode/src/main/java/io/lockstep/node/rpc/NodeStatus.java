@@ -41,6 +41,9 @@ public interface NodeStatus {
     /** This cluster's role among the sites; the default instance if it knows no other site. */
     SiteRecord site();
 
+    /** A number that grows with each change of users, roles or permissions; 0 while auth is off. */
+    long authRevision();
+
     /** The feature level that the cluster uses, and the levels that its members support. */
     ClusterFeatureLevel level();
 

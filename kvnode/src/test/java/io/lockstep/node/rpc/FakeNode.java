@@ -228,6 +228,11 @@ public final class FakeNode
     }
 
     @Override
+    public long authRevision() {
+        return 0;
+    }
+
+    @Override
     public SiteRecord site() {
         return site;
     }

@@ -93,17 +93,13 @@ record LocalStandbyAdapter(ReplicatedState state, ReplicationStage replication) 
 
     @Override
     public CompletableFuture<SourceHeadRevision> verify(SourceClient source) {
-        return new SourceHistoryVerifier(replication.localSiteContext, replication.site).verify(source);
+        return new SourceHistoryVerifier(replication.localSiteContext, replication.site, replication.userCopier)
+                .verify(source);
     }
 
     @Override
-    public boolean copiesUsersWithoutAuth() {
-        if (!state.site().getCopiesUsers()) {
-            return false;
-        }
-        try (ReadView view = state.acquireView()) {
-            return !view.permissions().enabled();
-        }
+    public CompletableFuture<?> copyUsers(SourceClient source) {
+        return replication.userCopier.copyBeforeKeys(source);
     }
 
     @Override

@@ -117,6 +117,11 @@ final class NodeStatusAdapter implements NodeStatus {
     }
 
     @Override
+    public long authRevision() {
+        return state.authRevision();
+    }
+
+    @Override
     public ClusterFeatureLevel level() {
         return state.level();
     }

@@ -37,6 +37,7 @@ import io.lockstep.node.serve.read.StalenessBound;
 import io.lockstep.node.serve.read.StalenessBoundRefresher;
 import io.lockstep.node.site.role.LocalSiteContext;
 import io.lockstep.node.site.role.SiteLeadershipGuard;
+import io.lockstep.node.site.role.SourceUserCopier;
 import io.lockstep.node.site.role.StandbyCapacity;
 import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -51,6 +52,7 @@ final class ReplicationStage {
     final EventLoops clientLoops;
     final RemoteSiteClients site;
     final LocalSiteContext localSiteContext;
+    final SourceUserCopier userCopier;
     final SiteLeadershipGuard leadershipGuard;
 
     final RaftGroupAdapter groupAdapter;
@@ -115,6 +117,7 @@ final class ReplicationStage {
                         config.site().certificate().isPresent(),
                         config.site().allowsOpen()));
         localSiteContext = new LocalSiteContext(siteSetup, storage::view, proposer::propose, clientLoops::any);
+        userCopier = new SourceUserCopier(localSiteContext);
         leadershipGuard = parts.opened(new SiteLeadershipGuard(localSiteContext, site, gate::awaitCluster));
         boundRefresher = new StalenessBoundRefresher(gate, bound);
 

@@ -47,8 +47,8 @@ final class SiteRoleAdapter implements SiteRoleOperations {
         this.follower = follower;
         this.shares = shares;
         roleChanges = new RoleChangeHandler(replication.localSiteContext, replication.site);
-        sourcePoller =
-                new SourceSitePoller(replication::leads, replication.localSiteContext, replication.site, follower);
+        sourcePoller = new SourceSitePoller(
+                replication::leads, replication.localSiteContext, replication.site, replication.userCopier, follower);
         timelineInitializer =
                 new TimelineInitializer(replication::leads, replication.localSiteContext, replication.site);
         replication

@@ -68,13 +68,14 @@ public final class ResponseHeaderFactory {
     }
 
     /**
-     * Adds this site's newest timeline and term id ({@code mark}) to a watch response. They are current for any watch
+     * Adds this site's newest timeline, term id ({@code mark}) and auth revision to a watch response. They are current for any watch
      * event, because a view is published before its changes reach a watcher.
      */
     void addTimeline(WatchResponse.Builder answer) {
         SiteRecord site = services.status().site();
         answer.setTimeline(TimelineLists.newestId(site.getTimelinesList()))
-                .setMark(TermIdLists.newestId(site.getMarksList()));
+                .setMark(TermIdLists.newestId(site.getMarksList()))
+                .setAuthRevision(services.status().authRevision());
     }
 
     private ResponseHeader.Builder header(long revision, long term) {

@@ -45,8 +45,8 @@ public interface LocalStandbyNode {
     /** Checks that the source has this site's history: see {@code SourceHistoryVerifier}. */
     CompletableFuture<SourceHeadRevision> verify(SourceClient source);
 
-    /** Whether this site copies its source's users, and auth is off here. */
-    boolean copiesUsersWithoutAuth();
+    /** Copies the source's current users, if this site copies them: see {@code SourceUserCopier}. */
+    CompletableFuture<?> copyUsers(SourceClient source);
 
     /** Whether the key is below a prefix that this site inherits. */
     boolean isShared(ByteString key);

@@ -13,7 +13,7 @@ import io.lockstep.node.site.source.SourceWatch;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Follow;
 import io.lockstep.proto.log.SourceLease;
-import io.lockstep.proto.site.SiteStatusRequest;
+import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -70,8 +70,8 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
     /** The source's revision up to which this site has the rows of shared prefixes, once the last request is done. */
     private CompletableFuture<Long> inherited = CompletableFuture.completedFuture(0L);
 
-    /** The newest revision at which the source is known to have had no auth, once the last request is done. */
-    private CompletableFuture<Long> unprotected = CompletableFuture.completedFuture(0L);
+    /** The source's auth revision for which the users were last requested; 0 before the first request. */
+    private long authRevision;
 
     private @Nullable FollowException failure;
     private boolean stopped;
@@ -156,10 +156,26 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
                 if (namesTimelines && !isOfKnownHistory(answer)) {
                     recheckSource();
                 }
+                protectLikeTheSource(answer);
                 pipeline.onAnswer(answer);
                 proceed();
             }
         });
+    }
+
+    /** Holds back the response's changes until this site has the users that the source had when it made them. */
+    private void protectLikeTheSource(WatchResponse answer) {
+        SiteRecord record = context.record();
+        if (answer.getAuthRevision() != 0 && !record.getSource().getProtection().getUsers()) {
+            recheckSource();
+            return;
+        }
+        // A source that reports no auth revision may have changed its users at any time.
+        boolean isKnown = answer.hasAuthRevision() && answer.getAuthRevision() == authRevision;
+        if (!isKnown && context.local().site().getCopiesUsers()) {
+            authRevision = answer.getAuthRevision();
+            order = CompletableFuture.allOf(order, context.local().copyUsers(context.source()));
+        }
     }
 
     private boolean isOfKnownHistory(WatchResponse answer) {
@@ -192,12 +208,6 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
     }
 
     private void propose(Follow command) {
-        if (context.local().copiesUsersWithoutAuth()) {
-            unprotected = unprotected.thenCompose(revision -> revision > command.getPreviousRevision()
-                    ? CompletableFuture.completedFuture(revision)
-                    : requireSourceWithoutAuth(command));
-            order = CompletableFuture.allOf(order, unprotected);
-        }
         CompletableFuture<List<SourceLease>> leases =
                 context.leases().ofChanges(command.getEventsList(), context.local());
         CompletableFuture<CompletableFuture<?>> proposed = afterRows(command)
@@ -210,23 +220,6 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
                                         .addAllLeases(known))));
         order = proposed;
         proposed.thenCompose(outcome -> outcome).whenCompleteAsync((result, failed) -> onOutcome(failed), thread);
-    }
-
-    /**
-     * A watch does not show that the source has enabled auth, so this site asks before it serves a change to anybody.
-     *
-     * @return the source's newest revision
-     */
-    private CompletableFuture<Long> requireSourceWithoutAuth(Follow command) {
-        SiteStatusRequest request =
-                SiteStatusRequest.newBuilder().setLinearizable(true).build();
-        return context.source().status(request, SourceClient.ANSWER_TIMEOUT).thenApply(status -> {
-            long revision = status.getHeader().getRevision();
-            if (status.getFitness().getAuthEnabled() || revision <= command.getPreviousRevision()) {
-                throw FollowException.recheckSource(); // the next attempt checks the source, and copies the users first
-            }
-            return revision;
-        });
     }
 
     /** Completes once the earlier commands are proposed, and the rows of this one's shared keys are stored. */

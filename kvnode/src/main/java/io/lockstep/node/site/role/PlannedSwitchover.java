@@ -43,14 +43,16 @@ public final class PlannedSwitchover {
 
     private final LocalSiteContext self;
     private final RemoteSiteClients others;
+    private final SourceUserCopier users;
     private final EtcdQuiescenceWaiter etcd;
 
     /** The last list of leases, which concurrent attempts share to save memory. Guarded by this: event loops use it. */
     private SoftReference<List<SourceLease>> lastLeases = new SoftReference<>(List.of());
 
-    public PlannedSwitchover(LocalSiteContext self, RemoteSiteClients others) {
+    public PlannedSwitchover(LocalSiteContext self, RemoteSiteClients others, SourceUserCopier users) {
         this.self = self;
         this.others = others;
+        this.users = users;
         this.etcd = new EtcdQuiescenceWaiter(self);
     }
 
@@ -162,7 +164,7 @@ public final class PlannedSwitchover {
             }
             // Copy the source's users one last time. If that fails, continue with those from the last poll: slightly
             // old users are better than no leading site.
-            return SourceUserCopier.copy(self, client)
+            return users.copy(client)
                     .thenCompose(copied -> complete(last, here, deadlineNanos))
                     .thenCompose(lead -> lead.hasLead()
                             ? afterLastRows(client, lead, deadlineNanos)

@@ -33,8 +33,10 @@ public final class SourceHistoryVerifier {
 
     private final LocalSiteContext self;
     private final StandbyRegistration registration;
+    private final SourceUserCopier users;
 
-    public SourceHistoryVerifier(LocalSiteContext self, RemoteSiteClients others) {
+    public SourceHistoryVerifier(LocalSiteContext self, RemoteSiteClients others, SourceUserCopier users) {
+        this.users = users;
         this.self = self;
         this.registration = others.registration();
     }
@@ -74,7 +76,7 @@ public final class SourceHistoryVerifier {
                                     .thenApply(done -> head))
                             : checked;
                     return registered.thenCompose(head -> adoptUsers(client, source)
-                            .thenCompose(done -> copyUsers(client))
+                            .thenCompose(done -> users.copyBeforeKeys(client))
                             .thenRun(this::requireProtected)
                             .thenCompose(done -> new SourceShareCopier(self, client).copy())
                             .thenApply(done -> head));
@@ -96,17 +98,6 @@ public final class SourceHistoryVerifier {
     private void requireProtected() {
         StandbyAuthRules.hold(self.state()).ifPresent(why -> {
             throw new FollowException(why);
-        });
-    }
-
-    private CompletableFuture<?> copyUsers(SourceClient client) {
-        if (!StandbyAuthRules.needsUsersFirst(self.state())) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return SourceUserCopier.copy(self, client).thenAccept(problem -> {
-            if (!problem.isEmpty()) {
-                throw new FollowException(problem);
-            }
         });
     }
 

@@ -46,6 +46,7 @@ public final class SourceSitePoller {
     private final BooleanSupplier isLeader;
     private final LocalSiteContext self;
     private final RemoteSiteClients others;
+    private final SourceUserCopier users;
     private final SourceFollower follower;
     private final PlannedSwitchover switchover;
     private final StandbyPromotion promotion;
@@ -73,12 +74,17 @@ public final class SourceSitePoller {
     private long askedNanos = System.nanoTime();
 
     public SourceSitePoller(
-            BooleanSupplier isLeader, LocalSiteContext self, RemoteSiteClients others, SourceFollower follower) {
+            BooleanSupplier isLeader,
+            LocalSiteContext self,
+            RemoteSiteClients others,
+            SourceUserCopier users,
+            SourceFollower follower) {
         this.isLeader = isLeader;
         this.self = self;
         this.others = others;
+        this.users = users;
         this.follower = follower;
-        this.switchover = new PlannedSwitchover(self, others);
+        this.switchover = new PlannedSwitchover(self, others, users);
         this.promotion = new StandbyPromotion(self, others, switchover);
         this.discovery = others.newDiscovery();
     }
@@ -216,7 +222,7 @@ public final class SourceSitePoller {
         }
         return others.registration()
                 .register(here.site(), client, source.record())
-                .thenCompose(registered -> SourceUserCopier.copy(self, client))
+                .thenCompose(registered -> users.copy(client))
                 .thenCompose(problem -> {
                     usersProblem = problem;
                     boolean lacksUsers = !problem.isEmpty() && StandbyAuthRules.needsUsersFirst(here);

@@ -22,13 +22,23 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Copies the source's users and roles, if this site's record says so. They are few, so all are sent in one
- * message.
+ * message. One copy runs at a time, so that a slow one can't bring back older users. Any thread may call.
  */
 public final class SourceUserCopier {
     private static final Duration ANSWER = Duration.ofSeconds(3);
     private static final String NOT_COPIED = "the users can't be copied: ";
 
-    private SourceUserCopier() {}
+    private final LocalSiteContext self;
+
+    /** The newest copy. This field and the next are guarded by this. */
+    private CompletableFuture<String> last = CompletableFuture.completedFuture("");
+
+    /** Whether the newest copy has yet to start, so that further callers can share it. */
+    private boolean isQueued;
+
+    public SourceUserCopier(LocalSiteContext self) {
+        this.self = self;
+    }
 
     /** Returns the digest by which a source tells whether a standby has the same users. */
     public static ByteString digest(SiteUsers users) {
@@ -52,7 +62,41 @@ public final class SourceUserCopier {
     }
 
     /** Returns a line for the operator if the users could not be copied, and otherwise an empty string. Never fails. */
-    static CompletableFuture<String> copy(LocalSiteContext self, SourceClient source) {
+    CompletableFuture<String> copy(SourceClient source) {
+        return enqueue(source).exceptionally(SourceUserCopier::describe);
+    }
+
+    /**
+     * Completes once this site may accept the changes that the source has made so far. Fails with {@link FollowException}
+     * if they must wait for the users: see {@link StandbyAuthRules}.
+     */
+    public CompletableFuture<?> copyBeforeKeys(SourceClient source) {
+        return enqueue(source).handle((problem, failure) -> {
+            if (failure != null) {
+                throw new FollowException(describe(failure));
+            }
+            if (!problem.isEmpty() && StandbyAuthRules.needsUsersFirst(self.state())) {
+                throw new FollowException(problem);
+            }
+            return problem;
+        });
+    }
+
+    private static String describe(Throwable failure) {
+        return NOT_COPIED + FollowException.describe(failure);
+    }
+
+    private synchronized CompletableFuture<String> enqueue(SourceClient source) {
+        if (!isQueued) {
+            isQueued = true;
+            last = last.exceptionally(failure -> "").thenCompose(previous -> start(source));
+        }
+        return last;
+    }
+
+    /** Returns a problem that only the operator can solve, or an empty string. Fails if a retry may succeed. */
+    private synchronized CompletableFuture<String> start(SourceClient source) {
+        isQueued = false;
         SiteRecord record;
         SiteUsers own;
         try (ReadView view = self.views().get()) {
@@ -65,29 +109,30 @@ public final class SourceUserCopier {
         SiteUsersRequest request =
                 SiteUsersRequest.newBuilder().setKnownDigest(digest(own)).build();
         return source.download(SitesGrpc.getUsersMethod(), request, ANSWER)
-                .thenCompose(answer -> store(self, record, answer))
-                .handle((done, failure) -> failure == null
-                        ? ""
-                        : NOT_COPIED + advice(failure).orElseGet(() -> FollowException.describe(failure)));
+                .thenCompose(answer -> store(record, answer))
+                .exceptionally(failure -> NOT_COPIED + advice(failure).orElseThrow(() -> FollowException.of(failure)));
     }
 
-    private static CompletableFuture<?> store(LocalSiteContext self, SiteRecord record, SiteUsersResponse answer) {
+    private CompletableFuture<String> store(SiteRecord record, SiteUsersResponse answer) {
         if (answer.getHeader().getClusterId() != record.getSource().getClusterId()) {
             throw new FollowException("another cluster answers at the source's address");
         }
         if (!answer.hasUsers()) {
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture("");
         }
         try (ReadView view = self.views().get()) {
-            self.setup()
+            Optional<String> objection = self.setup()
                     .capacity()
-                    .objectionToUsers(view.permissions().heapBytes(), AuthMemory.bytesOf(answer.getUsers()))
-                    .ifPresent(why -> {
-                        throw new FollowException(why);
-                    });
+                    .objectionToUsers(view.permissions().heapBytes(), AuthMemory.bytesOf(answer.getUsers()));
+            if (objection.isPresent()) {
+                return CompletableFuture.completedFuture(NOT_COPIED + objection.get());
+            }
         }
         return self.propose(Command.newBuilder()
-                .setCopyUsers(CopyUsers.newBuilder().setEpoch(record.getEpoch()).setUsers(answer.getUsers())));
+                        .setCopyUsers(CopyUsers.newBuilder()
+                                .setEpoch(record.getEpoch())
+                                .setUsers(answer.getUsers())))
+                .thenApply(done -> "");
     }
 
     /** Returns what the operator must change; empty if the failure may pass by itself. */

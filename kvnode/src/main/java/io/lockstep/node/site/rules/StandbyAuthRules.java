@@ -17,9 +17,9 @@ import java.util.Optional;
  * also after the source is lost. While the standby has a {@link ProtectionGap}, it does not begin to lead, and it accepts
  * no keys. A link that a release before 0.9.0 made is not <em>guarded</em>: it continues, and only reports the gap.
  *
- * <p>A standby that is to copy its source's users stores them before any key. Both go through its log, so every member
+ * <p>A standby that is to copy its source's users stores them before the changes that the source made later. Both go through its log, so every member
  * has them in that order, also after a crash. If the users can't be copied, neither are the keys. The exception is a
- * standby that already has keys and auth: its keys are protected, and stopping it would risk the loss of writes.
+ * standby that already has keys and auth, and that is denied the users or can't hold them: its keys are protected, and stopping it would risk the loss of writes.
  */
 public final class StandbyAuthRules {
     /** What the operator does if the source denies this site its users. */

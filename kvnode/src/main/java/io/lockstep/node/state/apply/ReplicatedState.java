@@ -5,6 +5,7 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.state.auth.AuthEvent;
+import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.mvcc.HistorySizeEstimator;
 import io.lockstep.node.state.mvcc.KeyRange;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -241,6 +242,12 @@ public final class ReplicatedState implements AutoCloseable {
     /** This site's role, epoch, source and standbys, as readers see them. Any thread. */
     public SiteRecord site() {
         return views.newest().site();
+    }
+
+    /** The auth revision, as readers see it; 0 while auth is off. Any thread. */
+    public long authRevision() {
+        Permissions permissions = views.newest().permissions();
+        return permissions.enabled() ? permissions.revision() : 0;
     }
 
     /** The shared prefixes, as readers see them. Any thread. */

@@ -87,8 +87,8 @@ final class BusySite implements LocalStandbyNode {
     }
 
     @Override
-    public boolean copiesUsersWithoutAuth() {
-        return false;
+    public CompletableFuture<?> copyUsers(SourceClient source) {
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -43,7 +43,8 @@ class StandbyPromotionTest {
                 throw new AssertionError("nothing has to wait");
             });
     private final RemoteSiteClients others = new RemoteSiteClients(SiteAccess.NONE, null);
-    private final StandbyPromotion promotion = new StandbyPromotion(self, others, new PlannedSwitchover(self, others));
+    private final StandbyPromotion promotion =
+            new StandbyPromotion(self, others, new PlannedSwitchover(self, others, new SourceUserCopier(self)));
 
     /** Each command takes back a third of the copy. */
     private CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
