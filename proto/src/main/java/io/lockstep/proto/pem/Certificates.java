@@ -5,12 +5,15 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.CRL;
+import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -42,7 +45,7 @@ public final class Certificates {
         }
     }
 
-    /** Returns the revoked serial numbers in a file, which holds revocation lists as PEM or a single one as DER. */
+    /** Returns the revoked serial numbers in a file, which holds revocation lists as PEM or DER. */
     public static Set<BigInteger> revoked(Path file) throws IOException {
         byte[] content = Pem.bytes(file);
         List<byte[]> lists = Pem.blocks(file, content).stream()
@@ -51,16 +54,24 @@ public final class Certificates {
                 .toList();
         Set<BigInteger> serials = new HashSet<>();
         for (byte[] list : lists.isEmpty() ? List.of(content) : lists) {
-            entries(file, list).forEach(entry -> serials.add(entry.getSerialNumber()));
+            for (CRL parsed : parseLists(file, list)) {
+                Set<? extends X509CRLEntry> entries = ((X509CRL) parsed).getRevokedCertificates();
+                if (entries != null) {
+                    entries.forEach(entry -> serials.add(entry.getSerialNumber()));
+                }
+            }
         }
         return serials;
     }
 
-    private static Set<? extends X509CRLEntry> entries(Path file, byte[] der) throws IOException {
+    private static Collection<? extends CRL> parseLists(Path file, byte[] der) throws IOException {
         try {
-            X509CRL list = (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(der));
-            Set<? extends X509CRLEntry> entries = list.getRevokedCertificates();
-            return entries == null ? Set.of() : entries;
+            Collection<? extends CRL> lists =
+                    CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(der));
+            if (lists.isEmpty()) {
+                throw new CRLException("there is no list");
+            }
+            return lists;
         } catch (GeneralSecurityException e) {
             throw new IOException("\"" + file + "\" holds no certificate revocation list, or is truncated", e);
         }

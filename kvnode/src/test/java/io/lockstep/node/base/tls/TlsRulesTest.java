@@ -8,6 +8,7 @@ import io.lockstep.fixtures.TestCa;
 import io.lockstep.proto.pem.Certificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +57,9 @@ class TlsRulesTest {
         Path file = folder.resolve("crl");
 
         Files.writeString(file, TestCa.pem("X509 CRL", ca.revoke()) + TestCa.pem("X509 CRL", ca.revoke(ann)));
+        assertThat(Certificates.revoked(file)).containsExactly(ann.getSerialNumber());
+        Files.write(file, ca.revoke());
+        Files.write(file, ca.revoke(ann), StandardOpenOption.APPEND);
         assertThat(Certificates.revoked(file)).containsExactly(ann.getSerialNumber());
         for (String other : List.of("", TestCa.pem(ann))) {
             Files.writeString(file, other);
