@@ -14,6 +14,14 @@ import java.util.List;
 public record HttpAccessConfig(List<String> origins, List<String> hosts, boolean gateway, boolean strictJson) {
     public static final HttpAccessConfig DEFAULT = new HttpAccessConfig(List.of(), List.of(), true, false);
 
+    /** A browser sends an origin without the final slash and the default port that people copy from its address bar. */
+    public HttpAccessConfig {
+        origins = origins.stream()
+                .map(origin ->
+                        origin.replaceFirst("/$", "").replaceFirst("(?i)^(http://.*):80$|^(https://.*):443$", "$1$2"))
+                .toList();
+    }
+
     boolean allowsAllOrigins() {
         return origins.contains("*");
     }

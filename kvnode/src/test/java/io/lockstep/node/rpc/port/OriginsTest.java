@@ -30,6 +30,14 @@ class OriginsTest {
     }
 
     @Test
+    void origin_asCopiedFromTheAddressBar_isAllowed() throws Exception {
+        try (TestPort port = allowing(OURS + ":443/")) {
+            assertThat(port.send("POST", "/v3/kv/put", PUT, "Origin", OURS).statusCode())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
     void byDefault_everyOriginIsRefused_andNothingIsWritten() throws Exception {
         try (TestPort port = new TestPort()) {
             // After DNS rebinding, a page's origin is the host that it calls.
