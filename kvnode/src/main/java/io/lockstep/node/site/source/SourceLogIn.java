@@ -81,7 +81,8 @@ final class SourceLogIn {
         try {
             request = AuthenticateRequest.newBuilder()
                     .setName(user)
-                    .setPassword(Files.readString(passwordFile).strip())
+                    .setPassword(
+                            Files.readString(passwordFile).replace("\uFEFF", "").strip())
                     .build();
         } catch (IOException e) {
             return CompletableFuture.failedFuture(Status.FAILED_PRECONDITION

@@ -144,7 +144,7 @@ class SourceClientTest {
         try (EmbeddedCluster source = EmbeddedCluster.start(1)) {
             long revision = put(source.channel(0));
             secure(AuthGrpc.newBlockingStub(source.channel(0)));
-            Path password = Files.writeString(directory.resolve("password"), "secret\n");
+            Path password = Files.writeString(directory.resolve("password"), "\uFEFFsecret\r\n");
             SiteAccess access = new SiteAccess(
                     Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("reader"), Optional.of(password));
             try (SourceClient client = client(source.endpoints(), access)) {
