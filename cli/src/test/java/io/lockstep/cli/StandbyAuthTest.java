@@ -157,6 +157,19 @@ final class StandbyAuthTest {
         assertThat(strangerReads("first")).isFalse();
     }
 
+    @Test
+    void standby_thatCannotLogIn_learnsOfAuthFromTheRefusal() throws IOException {
+        Files.writeString(directory.resolve("password"), "wrong");
+        at(standby).done(follow);
+        SOON.until(() -> strangerReads("first"));
+
+        at(source).done("auth enable");
+
+        SOON.untilAsserted(
+                () -> assertThat(at(standby).runLine("site status").out()).contains(OPEN));
+        assertThat(refused("site promote --force")).contains("anybody could write here");
+    }
+
     private String refused(String command) {
         KvRun.Result result = at(standby).runLine(command);
         assertThat(result.exitCode()).as("%s: %s", command, result).isOne();

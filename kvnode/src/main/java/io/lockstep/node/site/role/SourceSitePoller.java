@@ -191,7 +191,8 @@ public final class SourceSitePoller {
                     "this site follows " + leader.get().name() + ", which leads now");
         }
         if (source == null || here.record().getRole() != Role.FOLLOWS) {
-            return CompletableFuture.completedFuture(null);
+            return self.propose(
+                    StandbyAuthRules.learnFromRefusal(here, seen.sourceProbe()).orElse(SiteState.NO_CHANGE));
         }
         if (source.hasYieldedTo(here)) {
             return switchover

@@ -167,12 +167,35 @@ public final class StandbyAuthRules {
                 .build());
     }
 
+    /** Returns the change that records that the source has auth, if its refusal of this site's log-in is the only sign. */
+    public static Optional<SetSite> learnFromRefusal(SiteState here, SiteProbeResult look) {
+        SiteRecord record = here.record();
+        Site.Builder source = record.getSource().toBuilder();
+        if (!refusesUser(look)
+                || record.getRole() != SiteRecord.Role.FOLLOWS
+                || record.getPromoting()
+                || source.getProtection().getUsers()) {
+            return Optional.empty();
+        }
+        source.getProtectionBuilder().setUsers(true);
+        FollowSource.Builder follow = FollowSource.newBuilder()
+                .setSource(source)
+                .setEpoch(here.epoch())
+                .setCopyFirst(record.getCopyFirst());
+        if (here.software() == SiteState.Software.CURRENT) {
+            follow.setTerms(here.terms().setDeclined(record.getDeclined()));
+        }
+        return Optional.of(here.change().setFollow(follow).build());
+    }
+
     /** Whether this site must end its watch, because the source's refusal of a call may mean that auth is on. */
     public static boolean stopsFor(SiteState here, SiteProbeResult look) {
-        Protection own = here.protection();
-        boolean isGuarded = here.record().getSource().getGuarded() && !own.getUsers() && !own.getAllowsOpen();
+        return look.reach() == SiteProbeResult.Reachability.REFUSES && needsUsersFirst(here);
+    }
+
+    private static boolean refusesUser(SiteProbeResult look) {
         return look.reach() == SiteProbeResult.Reachability.REFUSES
-                && (needsUsersFirst(here) || (isGuarded && look.why().contains("--site-user")));
+                && look.why().contains("--site-user");
     }
 
     /** Whether this site must accept no key while it can't copy the users. */
