@@ -121,6 +121,9 @@ public final class SourceUserCopier {
             return CompletableFuture.completedFuture("");
         }
         try (ReadView view = self.views().get()) {
+            if (!StandbyAuthRules.mayStore(view.site(), view.permissions().enabled(), answer.getUsers())) {
+                return CompletableFuture.completedFuture("");
+            }
             Optional<String> objection = self.setup()
                     .capacity()
                     .objectionToUsers(view.permissions().heapBytes(), AuthMemory.bytesOf(answer.getUsers()));

@@ -1,5 +1,6 @@
 package io.lockstep.node.site.rules;
 
+import io.lockstep.proto.site.SiteUsers;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.share.Protection;
@@ -167,17 +168,19 @@ public final class StandbyAuthRules {
                 .build());
     }
 
-    /** Returns the change that records that the source has auth, if its refusal of this site's log-in is the only sign. */
+    /** Returns the change that records a protection of the source whose only sign is that it refuses this site. */
     public static Optional<SetSite> learnFromRefusal(SiteState here, SiteProbeResult look) {
         SiteRecord record = here.record();
-        Site.Builder source = record.getSource().toBuilder();
-        if (!refusesUser(look)
-                || record.getRole() != SiteRecord.Role.FOLLOWS
-                || record.getPromoting()
-                || source.getProtection().getUsers()) {
+        Protection known = record.getSource().getProtection();
+        Protection shown = known.toBuilder()
+                .setUsers(known.getUsers() || look.why().contains("--site-user"))
+                .setCertificates(known.getCertificates() || look.why().contains("the certificate of --site-cert"))
+                .build();
+        boolean isNews = shown.getUsers() != known.getUsers() || shown.getCertificates() != known.getCertificates();
+        if (!isNews || record.getRole() != SiteRecord.Role.FOLLOWS || record.getPromoting()) {
             return Optional.empty();
         }
-        source.getProtectionBuilder().setUsers(true);
+        Site.Builder source = record.getSource().toBuilder().setProtection(shown);
         FollowSource.Builder follow = FollowSource.newBuilder()
                 .setSource(source)
                 .setEpoch(here.epoch())
@@ -193,9 +196,9 @@ public final class StandbyAuthRules {
         return look.reach() == SiteProbeResult.Reachability.REFUSES && needsUsersFirst(here);
     }
 
-    private static boolean refusesUser(SiteProbeResult look) {
-        return look.reach() == SiteProbeResult.Reachability.REFUSES
-                && look.why().contains("--site-user");
+    /** Whether this site may store the source's users. Auth stays on for as long as a copy has not replaced its keys. */
+    public static boolean mayStore(SiteRecord record, boolean hasAuth, SiteUsers users) {
+        return users.getEnabled() || !hasAuth || !record.getCopyFirst();
     }
 
     /** Whether this site must accept no key while it can't copy the users. */

@@ -52,10 +52,20 @@ public final class CallFailureMessages {
         }
         // netty's native transport prefixes its messages with the name of the system call.
         String reason = HandshakeFailure.reason(failure).replaceFirst("^.* failed with error\\(-?\\d+\\): ", "");
-        return reason.contains("fatal alert") && reason.contains("certificate")
+        return isCertificateAlert(reason)
                 ? "it does not accept the certificate of --site-cert, which has expired, comes from another CA, or is not set: "
                         + reason
                 : reason;
+    }
+
+    private static boolean isCertificateAlert(String reason) {
+        return reason.contains("fatal alert") && reason.contains("certificate");
+    }
+
+    /** Whether the other site has refused this one's certificate. It is running, although the call fails as UNAVAILABLE. */
+    static boolean refusesCertificate(Throwable failure) {
+        Throwable cause = Status.fromThrowable(KvException.causeOf(failure)).getCause();
+        return cause != null && isCertificateAlert(HandshakeFailure.reason(cause));
     }
 
     /** Describes a failed call as the reason why this site can't follow its source. */
@@ -63,7 +73,7 @@ public final class CallFailureMessages {
         return switch (SourceClient.codeOf(failure)) {
                     case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> "the source refuses this site: ";
                     case FAILED_PRECONDITION -> "the source can't be asked: "; // a file of this node can't be used
-                    default -> "the source does not answer: ";
+                    default -> refusesCertificate(failure) ? "the source refuses this site: " : "the source does not answer: ";
                 }
                 + reason(failure);
     }

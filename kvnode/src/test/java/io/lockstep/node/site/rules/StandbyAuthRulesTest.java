@@ -1,5 +1,6 @@
 package io.lockstep.node.site.rules;
 
+import io.lockstep.proto.site.SiteUsers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,6 +52,24 @@ class StandbyAuthRulesTest {
         assertThat(StandbyAuthRules.adoptUsers(standby, source(USERS), false)).isEmpty();
         assertThat(StandbyAuthRules.exposure(standby).orElseThrow()).contains("anybody can read all keys here");
         assertThatThrownBy(() -> StandbyAuthRules.requireFitToLead(standby)).hasMessageContaining("kv auth enable");
+    }
+
+    @Test
+    void refusalOfTheCertificate_showsThatTheSourceRequiresOne() {
+        SiteProbeResult refused = new SiteProbeResult(SiteProbeResult.Reachability.REFUSES, null, "it does not accept the certificate of --site-cert");
+
+        assertThat(StandbyAuthRules.learnFromRefusal(standby(USERS, USERS, true), refused).orElseThrow().getFollow().getSource().getProtection()).isEqualTo(BOTH);
+        assertThat(StandbyAuthRules.learnFromRefusal(standby(BOTH, USERS, true), refused)).isEmpty();
+        assertThat(StandbyAuthRules.learnFromRefusal(standby(OPEN, OPEN, true), SiteProbeResult.NOBODY)).isEmpty();
+    }
+
+    @Test
+    void usersWithoutAuth_areStoredOnlyAfterAForcedCopy() {
+        SiteRecord copying = SiteRecord.newBuilder().setCopyFirst(true).build();
+        SiteUsers open = SiteUsers.getDefaultInstance();
+
+        assertThat(StandbyAuthRules.mayStore(copying, true, open)).isFalse();
+        assertThat(StandbyAuthRules.mayStore(SiteRecord.getDefaultInstance(), true, open)).isTrue();
     }
 
     @Test

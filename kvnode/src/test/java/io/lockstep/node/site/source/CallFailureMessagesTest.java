@@ -46,7 +46,7 @@ class CallFailureMessagesTest {
                 .isEqualTo("the source does not answer: its certificate has expired (NotAfter: Thu Jan 01 00:00:00 UTC"
                         + " 2026)");
         assertThat(broken(new SSLHandshakeException("Received fatal alert: certificate_required")))
-                .startsWith("the source does not answer: it does not accept the certificate of --site-cert");
+                .startsWith("the source refuses this site: it does not accept the certificate of --site-cert");
         assertThat(broken(new NotSslRecordException("not an SSL/TLS record: 00")))
                 .isEqualTo("the source does not answer: it does not use TLS, so its URL must begin with http://");
         assertThat(broken(new ClosedChannelException()))
