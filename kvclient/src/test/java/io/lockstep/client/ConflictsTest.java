@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
@@ -88,6 +89,21 @@ final class ConflictsTest {
     static void stop() {
         CLIENTS.forEach(KvClient::close);
         CLUSTERS.forEach(EmbeddedCluster::close);
+    }
+
+    @Test
+    void add_belowTheSharedPrefix_isRefused_withAndWithoutNumberedWrites() {
+        try (KvClient plain = builder(CLUSTERS.get(1)).numberedWrites(false).build()) {
+            for (KvClient client : List.of(CLIENTS.get(1), plain)) {
+                assertThatThrownBy(() -> client.keys().add(prefix + "sold", 1))
+                        .isInstanceOf(DefiniteFailure.class)
+                        .hasMessageContainingAll("below a shared prefix", "a key of its own");
+                client.keys().add("sold", 1);
+            }
+        }
+
+        assertThat(b.get("sold")).isEmpty();
+        assertThat(CLIENTS.get(1).keys().get("sold")).contains("2");
     }
 
     @Test

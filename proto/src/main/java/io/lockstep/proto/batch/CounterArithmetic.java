@@ -8,6 +8,11 @@ import java.util.regex.Pattern;
 
 /** The arithmetic of {@code add}. The server uses it, and so does the client where the server has no such call. */
 public final class CounterArithmetic {
+    /** Why an addition below a shared prefix is refused. */
+    public static final String NOT_SHARED =
+            "additions at two sites would not be summed: add to a key outside the shared"
+                    + " prefix, or let each site put its own count into a key of its own, and sum those keys when you read";
+
     /** Only ASCII digits count: which others {@link Long#parseLong} accepts depends on the version of Java. */
     private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]+");
 

@@ -63,6 +63,11 @@ public final class NumberedWriteRouter {
         this.ordered = new WriteBatchSender(balancer, this);
     }
 
+    /** Whether the client's settings allow numbered writes. */
+    public boolean isEnabled() {
+        return enabled;
+    }
+
     /** Whether the cluster meets the need, as far as this client knows. */
     boolean meet(Need need) {
         return enabled && System.nanoTime() - plainUntilNanos >= 0 && !(need == Need.OUTCOME && hasStandbys);

@@ -9,6 +9,8 @@ import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.NumberedWriteRouter;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.proto.batch.CounterArithmetic;
+import io.lockstep.proto.share.ShareStatusRequest;
+import io.lockstep.proto.share.SharesGrpc;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
 import io.lockstep.proto.write.WritesGrpc;
@@ -81,7 +83,31 @@ public final class CounterAddBatcher {
                         call.exceptionallyCompose(failure -> lacksTtl(failure)
                                 ? CompletableFuture.completedFuture(Optional.empty())
                                 : CompletableFuture.failedFuture(named(failure, location)))),
-                () -> addWithIdempotencyKeys(once, location, request));
+                () -> once.caller().calls().writers().isEnabled()
+                        ? addWithIdempotencyKeys(once, location, request)
+                        : Futures.orElse(
+                                refuseIfShared(once.caller(), location),
+                                () -> addWithIdempotencyKeys(once, location, request)));
+    }
+
+    /**
+     * A member refuses {@code add} below a shared prefix, but can't recognize the transaction that replaces it. Completes
+     * with empty unless the counter is known to be shared; etcd has no such call.
+     */
+    private static CompletableFuture<Optional<AddResponse>> refuseIfShared(RpcCaller caller, CounterLocation location) {
+        ShareStatusRequest request =
+                ShareStatusRequest.newBuilder().setSerializable(true).build();
+        return caller.localRead(SharesGrpc.getStatusMethod(), request).handle((status, failure) -> {
+            if (failure == null
+                    && status.getSharesList().stream()
+                            .anyMatch(each ->
+                                    location.key().startsWith(each.getShare().getPrefix()))) {
+                throw caller.refusal(
+                        Status.Code.INVALID_ARGUMENT,
+                        location.sentence("is below a shared prefix, where " + CounterArithmetic.NOT_SHARED));
+            }
+            return Optional.empty();
+        });
     }
 
     /** Whether a member of 0.3.0, or a cluster whose upgrade is not finished, has rejected an addition with a TTL. */

@@ -10,7 +10,9 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.batch.BatchMessages;
+import io.lockstep.proto.batch.CounterArithmetic;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.share.Share;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.Write;
 import java.util.function.LongSupplier;
@@ -107,6 +109,12 @@ public final class WriteCommandFactory {
             throw new KvException.Rejected(KvError.BOUNDS_CROSSED, add.getMin() + " is above " + add.getMax());
         }
         validator.size(add);
+        // The apply thread can't make this check, because it must execute the logs of all releases alike.
+        for (Share share : node.shareWaiters().shares()) {
+            if (add.getKey().startsWith(share.getPrefix())) {
+                throw new KvException.Rejected(KvError.SHARED_WRITE_REFUSED, CounterArithmetic.NOT_SHARED);
+            }
+        }
         Command.Builder command = Command.newBuilder().setAdd(add);
         if (add.getTtl() == 0) {
             return command;
