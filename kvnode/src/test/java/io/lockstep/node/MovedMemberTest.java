@@ -125,7 +125,6 @@ final class MovedMemberTest {
         nodes.node(name).close();
         urls.put(name, url);
         nodes.start(settings(name));
-        write(name);
     }
 
     private void write(String name) {
@@ -182,6 +181,7 @@ final class MovedMemberTest {
             if (!updatesFirst) {
                 update(name, url);
             }
+            write(name);
         }));
 
         requireAllServe();
@@ -211,6 +211,7 @@ final class MovedMemberTest {
         String old = urls.get("c");
         restartAt("c", newUrl("http"));
         update("c", urls.get("c"));
+        write("c");
 
         NamedNodes.served(() -> nodes.cluster("a")
                 .memberAdd(MemberAddRequest.newBuilder().addPeerURLs(old).build()));
@@ -221,6 +222,7 @@ final class MovedMemberTest {
         write("d");
         requireAllServe();
         restartAt("d", old);
+        write("d");
     }
 
     @Test
@@ -240,14 +242,68 @@ final class MovedMemberTest {
     }
 
     @Test
-    void copyOfAMember_atANewAddressWithoutItsCertificate_getsNothing() throws Exception {
+    void copyOfAStoppedMember_atAnotherAddress_servesNoKeys_andTheOriginalReturns() throws IOException {
+        bootstrap("http");
+        write("c");
+        nodes.node("c").close();
+        nodes.copy("c", "copy");
+        String own = urls.put("c", newUrl("http"));
+        nodes.start(settings("c", "--data-dir=" + nodes.directory("copy")));
+
+        assertThat(listed("c", "c").getPeerURLsList()).containsExactly(own);
+        write("a");
+        String advice =
+                "kv member update " + Long.toHexString(nodes.node("c").memberId()) + " --peer-urls " + urls.get("c");
+        MemberUpdateRequest ofAnother = MemberUpdateRequest.newBuilder()
+                .setID(nodes.node("a").memberId())
+                .addPeerURLs(newUrl("http"))
+                .build();
+        await().during(Duration.ofSeconds(1)).atMost(NamedNodes.TIMEOUT).untilAsserted(() -> {
+            assertThatThrownBy(() -> nodes.kv("c").put(NamedNodes.put("copy"))).hasMessageContaining(advice);
+            assertThatThrownBy(() -> nodes.kv("c").range(stale("key0c"))).hasMessageContaining(advice);
+            assertThatThrownBy(() -> nodes.cluster("c").memberUpdate(ofAnother)).hasMessageContaining(advice);
+        });
+
+        restartAt("c", own);
+        requireAllServe();
+        assertThat(nodes.keys("a")).doesNotContain("copy");
+    }
+
+    @Test
+    void members_reachedAtAddressesThatTheyDoNotAdvertise_serve_andOneMovesWhileItIsDown() {
+        bootstrap("http");
+        nodes.crash("a", "b", "c");
+
+        nodes.start(settings("a", "--initial-advertise-peer-urls=" + newUrl("http")));
+        nodes.start(settings("b", "--initial-advertise-peer-urls=http://0.0.0.0:2380"));
+        urls.put("c", newUrl("http"));
+        MemberUpdateRequest move = MemberUpdateRequest.newBuilder()
+                .setID(listed("a", "c").getID())
+                .addPeerURLs(urls.get("c"))
+                .build();
+        NamedNodes.served(() -> nodes.cluster("a").memberUpdate(move));
+        write("b");
+        nodes.crash("b");
+        nodes.start(settings("c"));
+
+        write("c");
+    }
+
+    private static RangeRequest stale(String key) {
+        return RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setSerializable(true)
+                .build();
+    }
+
+    @Test
+    void copyOfAMember_atItsAddressWithoutItsCertificate_getsNothing() throws Exception {
         bootstrap("https");
         nodes.node("c").close();
         nodes.copy("c", "thief");
         new TestCa("other")
                 .issue("member", "127.0.0.1")
                 .writeTo(folder.resolve("thief.crt"), folder.resolve("thief.key"));
-        String own = urls.put("c", newUrl("https"));
         nodes.start(settings(
                 "c",
                 "--data-dir=" + nodes.directory("thief"),
@@ -256,13 +312,11 @@ final class MovedMemberTest {
 
         nodes.put("a", "secret");
 
-        RangeRequest stale = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("secret"))
-                .setSerializable(true)
-                .build();
         await().during(Duration.ofSeconds(2))
-                .until(() -> NamedNodes.served(() -> nodes.kv("c").range(stale)).getCount() == 0);
-        restartAt("c", own);
+                .until(() -> NamedNodes.served(() -> nodes.kv("c").range(stale("secret")))
+                                .getCount()
+                        == 0);
+        restartAt("c", urls.get("c"));
         requireAllServe();
     }
 
@@ -300,6 +354,7 @@ final class MovedMemberTest {
         String first = urls.get("a").replace("http:", "https:");
         update("a", first);
         restartAt("a", first);
+        write("a");
 
         restartAt("b", newUrl("https"));
 
@@ -314,6 +369,7 @@ final class MovedMemberTest {
         String moved = newUrl("http");
         update("c", moved);
         restartAt("c", moved);
+        write("c");
         nodes.wipe("c");
 
         nodes.start(settings("c"));
@@ -388,6 +444,7 @@ final class MovedMemberTest {
     private void move(String name, String url) {
         update(name, url);
         restartAt(name, url);
+        write(name);
     }
 
     private void requireNobodyAwaitsTls(String name) throws IOException {
@@ -437,9 +494,11 @@ final class MovedMemberTest {
         update("a", updated);
 
         restartAt("a", urls.get("a"));
+        write("a");
         assertThat(listed("a", "a").getPeerURLsList()).containsExactly(updated);
 
         restartAt("a", newUrl("http"));
+        write("a");
         assertThat(listed("a", "a").getPeerURLsList()).containsExactly(urls.get("a"));
     }
 }

@@ -192,7 +192,7 @@ class ReturningMemberTest {
     }
 
     @Test
-    void member_whoseCloneWasElected_stops() throws IOException {
+    void clone_withTheLongestLog_isNotElected_andTheOriginalContinues() throws IOException {
         List<String> byLog = Stream.of(ALL)
                 .sorted(Comparator.comparing(name -> nodes.node(name).isLeader()))
                 .toList();
@@ -201,13 +201,16 @@ class ReturningMemberTest {
         String original = byLog.get(2);
         long id = startClone(original).inner().memberId();
         start(witness);
-        nodes.put("clone", "new");
-        await().atMost(NamedNodes.TIMEOUT).until(() -> remembered(witness, id).getRun() == 2);
+        await().during(Duration.ofSeconds(3))
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> nodes.node(witness).inner().leaderId() != id
+                        && remembered(witness, id).getRun() <= 1);
         nodes.crash("clone");
 
         start(original);
 
-        assertThat(nodes.awaitFatal()).contains("member " + original, "is an older copy", "start number 2");
+        assertThat(nodes.keys(original)).containsExactly("old");
+        assertThat(nodes.fatals).isEmpty();
     }
 
     @Test

@@ -114,6 +114,8 @@ public enum KvError {
             Code.FAILED_PRECONDITION,
             "lockstep: the cluster uses features that the member's software lacks: start a newer version"),
     CATCHING_UP(Code.UNAVAILABLE, "lockstep: the member is catching up: use another member until it is ready"),
+    /** The message adds what to do. */
+    ADDRESS_UNLISTED(Code.UNAVAILABLE, "lockstep: the member list lacks this node's peer address"),
     NOT_ALL_UPDATED(
             Code.FAILED_PRECONDITION,
             "lockstep: the request needs newer software on every member: update the members that lack it, then try"

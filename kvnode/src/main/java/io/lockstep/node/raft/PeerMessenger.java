@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * call the methods, and they never block.
  */
 public interface PeerMessenger {
+    /** The only kind of call that a node may make from an address that the member list lacks. */
+    String MEMBER_LIST = "member-list";
+
     /**
      * Sends a request to a member. The future fails with a {@link KvException}: Failed if
      * nothing was sent, Unknown if the connection was lost or the call timed out after sending, or the exception of the

@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc;
 
 import io.lockstep.node.base.admission.MemberHeaps;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** This node's view of the other members, and of membership changes. Any thread may call, and no method blocks. */
@@ -18,6 +19,11 @@ public interface MembershipChangeSupport {
      * shortly before the deadline, because the change is already committed.
      */
     CompletableFuture<Void> settled(long memberId, long deadlineNanos);
+
+    /** Returns the relay while the member list lacks this node's address, and otherwise nothing. */
+    default Optional<MemberListRelay> relayIfUnlisted() {
+        return Optional.empty();
+    }
 
     /** Returns an id that no member has ever had. */
     long newMemberId();

@@ -64,6 +64,11 @@ final class ErrorsPageTest {
                     KvError.LEARNER_NOT_READY),
             row(
                     Retry.SAFE,
+                    "The node has [moved](../operate/members.md#change-a-members-address), or runs on a copy of a member's data."
+                            + " Send the call to another node",
+                    KvError.ADDRESS_UNLISTED),
+            row(
+                    Retry.SAFE,
                     "This node can't serve the call, because it is a learner, is not the leader, or has no private"
                             + " key to sign tokens with. Send the call to another node",
                     KvError.LEARNER_NOT_SUPPORTED,

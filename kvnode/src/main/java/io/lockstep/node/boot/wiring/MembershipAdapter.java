@@ -10,10 +10,12 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.MemberChange;
 import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.PeerMessenger;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.RaftMembers;
 import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.MemberListRelay;
 import io.lockstep.node.rpc.MembershipChangeSupport;
 import io.lockstep.node.serve.members.MemberHeapExchange;
 import io.lockstep.node.serve.members.MembershipReconciler;
@@ -55,6 +57,7 @@ final class MembershipAdapter implements MembershipChangeSupport, MembershipReco
     private final int maxLearners;
     private final boolean hasPeerCertificate;
     private final MemberHeapExchange heaps;
+    private final MemberListRelayAdapter relay;
     private final SecureRandom random = new SecureRandom();
     /** Calls that wait for a member change. Guarded by itself: callers add them, and the clock thread removes them. */
     private final List<Wait> waiting = new ArrayList<>();
@@ -68,6 +71,14 @@ final class MembershipAdapter implements MembershipChangeSupport, MembershipReco
         this.hasPeerCertificate = new NodeTls(config).peer().isPresent();
         this.heaps = heaps;
         group.messenger().handle(READY, (from, payload) -> answerReady(payload));
+        this.relay = new MemberListRelayAdapter(config, storage, replication);
+        group.messenger().handle(PeerMessenger.MEMBER_LIST, relay::respond);
+    }
+
+    /** Only the sole voter can lead at an unlisted address. Like a cluster of one, it needs nobody else to serve. */
+    @Override
+    public Optional<MemberListRelay> relayIfUnlisted() {
+        return group.membership().isUnlisted() && !leads() ? Optional.of(relay) : Optional.empty();
     }
 
     @Override

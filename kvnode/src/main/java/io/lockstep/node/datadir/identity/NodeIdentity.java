@@ -177,27 +177,26 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
                             + ": correct the address or --data-dir");
         }
         LOG.warn(
-                "this node advertises {}, but its data directory lists it at {}. If it has moved, and \"kv member list\" still shows the"
-                        + " old address, run \"kv member update {} --peer-urls {}\"",
+                "this node advertises {}, but its data directory lists it at {}, so it takes no part in the cluster until"
+                        + " a member reaches it. {}",
                 advertised,
                 listed,
-                Long.toHexString(memberId),
-                Joiner.on(',').join(config.ports().peerUrlsOf(advertised)));
+                adviceIfUnlisted(config));
         return this;
+    }
+
+    /** Says what to do about a node that advertises an address that the member list lacks. */
+    public String adviceIfUnlisted(NodeConfig config) {
+        return "If the member has moved, run \"kv member update " + Long.toHexString(memberId) + " --peer-urls "
+                + Joiner.on(',').join(config.ports().peerUrlsOf(config.advertisePeerUrl()))
+                + "\". If it has not, correct --initial-advertise-peer-urls. If this node runs on a copy of its data, stop it";
     }
 
     /**
      * Returns the addresses that this node announces to its peers. An address on loopback is left out, unless the cluster is local too. It
-     * is then only a default, and would lead the peers to themselves. A node with another name announces none: it is more likely to run on a copy of the
-     * directory, and would make the original stop as an older copy.
+     * is then only a default, and would lead the peers to themselves.
      */
     public List<PeerAddress> advertised(NodeConfig config) {
-        if (firstMembers.stream()
-                .anyMatch(member -> member.getMemberId() == memberId
-                        && !member.getName().isEmpty()
-                        && !member.getName().equals(config.name()))) {
-            return List.of();
-        }
         boolean isLocal = PeerReachabilityCheck.isLoopback(new HostPort(address.host(), address.port(), false));
         return config.ports().peerUrlsOf(config.advertisePeerUrl()).stream()
                 .filter(url -> !url.isAnyAddress() && !url.host().contains("%"))

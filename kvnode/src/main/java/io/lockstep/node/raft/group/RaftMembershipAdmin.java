@@ -85,6 +85,11 @@ public final class RaftMembershipAdmin {
         return memberId == context.config().me().memberId() || transport.isUsable(memberId);
     }
 
+    /** Whether this node is at an address that the member list lacks, and therefore takes no part in the cluster. */
+    public boolean isUnlisted() {
+        return transport.ownAddress().isUnlisted();
+    }
+
     /** Whether the given member is at most two election timeouts behind this leader, however many entries that is. */
     public boolean keepsUp(long memberId) {
         long sinceNanos =

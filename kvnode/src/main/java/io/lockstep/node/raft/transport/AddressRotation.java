@@ -10,10 +10,9 @@ import org.jspecify.annotations.Nullable;
  * even if the member list no longer contains it. The reason is that an operator may update a member's address before
  * the member actually moves. Only the transport's timer thread changes this class.
  *
- * <p>The addresses in the member list are tried first. They are followed by the addresses that the peer advertises on
- * the streams that it opens to this member. A member that restarts at a new address is therefore reachable even before
- * the member list is updated. A clone of a running member, on the other hand, receives no traffic, because the original
- * still responds at the listed address.
+ * <p>The addresses in the member list are tried first. They are followed by the addresses that the peer announces on
+ * the streams that it opens to this member. A member therefore stays reachable if the list is updated before it moves,
+ * or to a wrong address. A copy of a member at another address announces nothing: see {@link OwnAddressGuard}.
  */
 final class AddressRotation {
     private List<PeerAddress> listed;

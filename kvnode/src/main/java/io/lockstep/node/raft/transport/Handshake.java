@@ -33,13 +33,14 @@ final class Handshake {
     private final PeerAllowlist allowlist;
     private final Predicate<PeerMember> guests;
     private final HandshakeVerifier verifier;
+    private final OwnAddressGuard ownAddress;
 
-    /** @param guests tests whether a node that is missing from the member list may still belong to the cluster */
-    Handshake(RaftConfig config, PeerAllowlist allowlist, Predicate<PeerMember> guests, HandshakeVerifier verifier) {
-        this.verifier = verifier;
+    Handshake(RaftConfig config, PeerAllowlist allowlist, PeerTransport.Checks checks, OwnAddressGuard ownAddress) {
+        this.verifier = checks.verifier();
         this.config = config;
         this.allowlist = allowlist;
-        this.guests = guests;
+        this.guests = checks.guests();
+        this.ownAddress = ownAddress;
     }
 
     Hello helloTo(PeerMember peer, Lane lane) {
@@ -53,7 +54,7 @@ final class Handshake {
                 .setLane(lane)
                 .setProductVersion(config.productVersion())
                 .setFromAddress(config.me().address().hostPort())
-                .addAllAdvertised(config.port().advertised().stream()
+                .addAllAdvertised(ownAddress.announced().stream()
                         .map(PeerAddress::hostPort)
                         .toList())
                 .setRemembered(verifier.remembered(peer.memberId()))
@@ -118,10 +119,7 @@ final class Handshake {
         return null;
     }
 
-    /**
-     * Returns the valid addresses that the sender advertises, so that a member can be reached before the list has its
-     * new address.
-     */
+    /** Returns the valid addresses that the sender announces: see {@link AddressRotation}. */
     static List<PeerAddress> advertisedIn(Hello hello) {
         return parse(hello.getAdvertisedList(), hello.getFromIncarnation());
     }
@@ -183,6 +181,7 @@ final class Handshake {
 
     HelloReply accept(Hello hello) {
         verifier.onReached();
+        ownAddress.onReached();
         return reply(true, "", false).setTestimony(verifier.testify(hello)).build();
     }
 

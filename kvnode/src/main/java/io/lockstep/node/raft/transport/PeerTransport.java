@@ -73,6 +73,7 @@ public final class PeerTransport implements AutoCloseable {
     private final RaftConfig config;
     private final RaftMetrics metrics;
     private final PeerAllowlist allowlist;
+    private final OwnAddressGuard ownAddress;
     private final CpuPressure cpu = new CpuPressure();
     private final JoinHandler joins = new JoinHandler();
     private final StalledMemberFilter stallFilter = new StalledMemberFilter();
@@ -166,7 +167,8 @@ public final class PeerTransport implements AutoCloseable {
         this.probe =
                 new RefusalProbe(loops, dialer.tls(), config.electionTimeout().dividedBy(3));
         this.allowlist = new PeerAllowlist(config.me(), config.cluster().members());
-        Handshake handshake = new Handshake(config, allowlist, checks.guests(), checks.verifier());
+        this.ownAddress = new OwnAddressGuard(config);
+        Handshake handshake = new Handshake(config, allowlist, checks, ownAddress);
         this.linkContext = new PeerLink.Context(
                 config,
                 handshake,
@@ -189,6 +191,7 @@ public final class PeerTransport implements AutoCloseable {
     /** Replaces the member list. The next tick updates the links and ends the streams of removed members. */
     public void update(GroupMembers members) {
         allowlist.update(members);
+        ownAddress.onMembers(members);
     }
 
     /** Makes the links match the member list. Called once by the starting thread, then by the timer thread. */
@@ -337,6 +340,10 @@ public final class PeerTransport implements AutoCloseable {
         return cpu;
     }
 
+    public OwnAddressGuard ownAddress() {
+        return ownAddress;
+    }
+
     public StalledMemberFilter stallFilter() {
         return stallFilter;
     }
@@ -397,8 +404,8 @@ public final class PeerTransport implements AutoCloseable {
 
     void send(long memberId, Lane lane, Message request, PendingRequest answer) throws RemotingException {
         PeerLink link = linksByMember.get(memberId);
-        if (link == null) {
-            throw new RemotingException("no such member: " + Long.toHexString(memberId));
+        if (link == null || ownAddress.withholds(request)) {
+            throw new RemotingException("no link to member " + Long.toHexString(memberId));
         }
         link.send(openLane(link, lane), request, answer);
     }
@@ -406,7 +413,7 @@ public final class PeerTransport implements AutoCloseable {
     void notify(long memberId, Lane lane, Message notice) {
         PeerLink link = linksByMember.get(memberId);
         OutboundStream stream = link == null ? null : link.stream(openLane(link, lane));
-        if (stream != null) {
+        if (stream != null && !ownAddress.withholds(notice)) {
             stream.notify(notice);
         }
     }

@@ -117,6 +117,9 @@ final class RaftRpcClient implements RpcClient {
         if (Objects.requireNonNull(transport).stallFilter().withholds(message)) {
             throw new RemotingException("this member is stalled");
         }
+        if (Objects.requireNonNull(transport).ownAddress().withholds(message)) {
+            throw new RemotingException("the member list lacks this member's address");
+        }
         Lane lane = message instanceof RpcRequests.GetFileRequest ? Lane.APPEND : Lane.CONTROL;
         Executor executor = callback.executor();
         PendingRequest.Callback done = callback::complete;

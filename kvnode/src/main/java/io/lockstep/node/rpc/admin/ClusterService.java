@@ -17,13 +17,14 @@ import io.lockstep.api.MemberRemoveRequest;
 import io.lockstep.api.MemberRemoveResponse;
 import io.lockstep.api.MemberUpdateRequest;
 import io.lockstep.api.MemberUpdateResponse;
-import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.MemberListRelay;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
@@ -73,15 +74,21 @@ public final class ClusterService {
     }
 
     private CompletableFuture<MemberListResponse> memberList(MemberListRequest request, RpcCall call) {
-        return request.getLinearizable()
-                ? reads.ofCluster(call, ReadExecutor.Cost.POINT, this::members)
-                : reads.local(call, ReadExecutor.Cost.POINT, this::members);
+        if (!request.getLinearizable()) {
+            return reads.local(call, ReadExecutor.Cost.POINT, (view, header) -> response(view.members()));
+        }
+        return services.members()
+                .relayIfUnlisted()
+                .map(relay -> relay.send(Command.getDefaultInstance(), call.deadlineNanos())
+                        .thenApply(list -> response(list.getMembersList())))
+                .orElseGet(() ->
+                        reads.ofCluster(call, ReadExecutor.Cost.POINT, (view, header) -> response(view.members())));
     }
 
-    private MemberListResponse members(ReadView view, ResponseHeader read) {
+    private MemberListResponse response(List<MemberRecord> list) {
         return MemberListResponse.newBuilder()
                 .setHeader(headers.withoutRevision())
-                .addAllMembers(members(view.members()))
+                .addAllMembers(members(list))
                 .build();
     }
 
@@ -132,14 +139,28 @@ public final class ClusterService {
 
     private CompletableFuture<MemberUpdateResponse> memberUpdate(MemberUpdateRequest request, RpcCall call) {
         List<String> urls = PeerUrlValidator.check(request.getPeerURLsList());
-        return allowsMoves(call)
-                .thenCompose(moves -> moves || urls.size() == 1
-                        ? change(Command.newBuilder().setUpdateMember(update(request.getID(), urls, moves)), call)
-                        : tooOld())
+        return services.members()
+                .relayIfUnlisted()
+                .map(relay -> relayed(relay, update(request.getID(), urls, true), call))
+                .orElseGet(() -> allowsMoves(call)
+                        .thenCompose(moves -> moves || urls.size() == 1
+                                ? change(
+                                        Command.newBuilder().setUpdateMember(update(request.getID(), urls, moves)),
+                                        call)
+                                : tooOld()))
                 .thenApply(list -> MemberUpdateResponse.newBuilder()
                         .setHeader(headers.withoutRevision())
                         .addAllMembers(members(list))
                         .build());
+    }
+
+    private CompletableFuture<MemberList> relayed(MemberListRelay relay, UpdateMember.Builder update, RpcCall call) {
+        if (update.getMemberId() != services.memberId()) {
+            throw relay.refusal();
+        }
+        return new Authorization(services)
+                .authorizeCommand(Command.newBuilder().setUpdateMember(update), call)
+                .thenCompose(signed -> relay.send(signed.build(), call.deadlineNanos()));
     }
 
     private UpdateMember.Builder update(long memberId, List<String> urls, boolean moves) {

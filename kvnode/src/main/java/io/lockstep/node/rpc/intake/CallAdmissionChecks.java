@@ -7,11 +7,14 @@ import io.grpc.health.v1.HealthGrpc;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.api.MemberListRequest;
+import io.lockstep.api.MemberUpdateRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ConsistencyHeaders;
+import io.lockstep.node.rpc.MembershipChangeSupport;
 import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.StreamCall;
@@ -41,27 +44,38 @@ public final class CallAdmissionChecks {
             HealthGrpc.getWatchMethod().getFullMethodName(),
             KVGrpc.getRangeStreamMethod().getFullMethodName());
 
+    private static final Set<Class<?>> CALLS_WHILE_UNLISTED =
+            Set.of(StatusRequest.class, HealthCheckRequest.class, MemberListRequest.class, MemberUpdateRequest.class);
+
     /** The character that grpc-java substitutes for a non-ASCII byte in metadata. */
     private static final char REPLACEMENT = '\uFFFD';
 
     private final NodeStatus status;
+    private final MembershipChangeSupport members;
     private final long clusterId;
     private final BooleanSupplier isElectionOverdue;
 
     /** @param isElectionOverdue see {@link OpenStreamTracker#isElectionOverdue} */
-    public CallAdmissionChecks(NodeStatus status, long clusterId, BooleanSupplier isElectionOverdue) {
+    public CallAdmissionChecks(
+            NodeStatus status, MembershipChangeSupport members, long clusterId, BooleanSupplier isElectionOverdue) {
         this.isElectionOverdue = isElectionOverdue;
         this.status = status;
+        this.members = members;
         this.clusterId = clusterId;
     }
 
     /**
      * Checks a unary call, and copies its token and consistency options from the metadata to the call.
      *
-     * @throws KvException LEARNER_NOT_SUPPORTED, INVALID_CLIENT_API_VERSION, NO_LEADER, or an error of
+     * @throws KvException ADDRESS_UNLISTED, LEARNER_NOT_SUPPORTED, INVALID_CLIENT_API_VERSION, NO_LEADER, or an error of
      *     {@link ConsistencyHeaders#of}
      */
     public void check(Message request, Metadata metadata, RpcCall call) {
+        if (members.relayIfUnlisted().isPresent() && CALLS_WHILE_UNLISTED.contains(request.getClass())) {
+            readMetadata(metadata, call);
+            return;
+        }
+        requireListed();
         if (status.isLearner()
                 && !learnerAnswers(
                         request,
@@ -80,6 +94,7 @@ public final class CallAdmissionChecks {
      * Checks a stream before its first request. Throws the same errors as {@link #check(Message, Metadata, RpcCall)}.
      */
     public void open(String fullMethodName, Metadata metadata, RpcCall call) {
+        requireListed();
         KvError refusal = learnerRefusal(metadata);
         if (status.isLearner() && !STREAMS_OF_LEARNERS.contains(fullMethodName)) {
             throw new KvException.Failed(refusal);
@@ -89,6 +104,12 @@ public final class CallAdmissionChecks {
         if (!(StreamCall.renewsLeases(fullMethodName) && status.hearsLeader())) {
             requireLeaderIfAsked(metadata, true);
         }
+    }
+
+    private void requireListed() {
+        members.relayIfUnlisted().ifPresent(relay -> {
+            throw relay.refusal();
+        });
     }
 
     /** Checks the request of a RangeStream. A learner accepts it if it would accept the same request as a Range. */

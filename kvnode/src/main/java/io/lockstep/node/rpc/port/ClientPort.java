@@ -100,7 +100,8 @@ public final class ClientPort implements AutoCloseable {
         openStreams = new OpenStreamTracker(node, config.limits(), new Authorization(node)::user);
         NodeStatusMetrics.register(node, openCalls, openStreams, memory);
         AdmissionComponents components = new AdmissionComponents(
-                new CallAdmissionChecks(node.status(), node.clusterId(), openStreams::isElectionOverdue),
+                new CallAdmissionChecks(
+                        node.status(), node.members(), node.clusterId(), openStreams::isElectionOverdue),
                 new RpcMetrics(node.metrics()),
                 openCalls,
                 openStreams,

@@ -80,7 +80,8 @@ public final class TestCluster implements AutoCloseable {
                     "0.1.0-test",
                     RaftConfig.Cluster.of(clusterId, members),
                     directory,
-                    new RaftConfig.Port(new InetSocketAddress("127.0.0.1", listenPort), tls, LinkFaultInjector.OPEN),
+                    new RaftConfig.Port(
+                            me.address(), new InetSocketAddress("127.0.0.1", listenPort), tls, LinkFaultInjector.OPEN),
                     new RaftConfig.Timing(heartbeat, electionTimeout),
                     limits);
         }

@@ -98,6 +98,7 @@ class ElectionCrashTest {
                 RaftConfig.Cluster.of(CLUSTER, List.of(real, second, third)),
                 directory,
                 new RaftConfig.Port(
+                        self.address(),
                         new InetSocketAddress("127.0.0.1", self.address().port()),
                         Optional.empty(),
                         LinkFaultInjector.OPEN),

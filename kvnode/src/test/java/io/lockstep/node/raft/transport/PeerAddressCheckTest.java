@@ -150,7 +150,7 @@ class PeerAddressCheckTest {
                 "test",
                 RaftConfig.Cluster.of(7, List.of(self, new PeerMember(2, new PeerAddress("127.0.0.1", 2, 0)))),
                 Path.of("unused"),
-                new RaftConfig.Port(new InetSocketAddress(0), Optional.empty(), LinkFaultInjector.OPEN),
+                new RaftConfig.Port(self.address(), new InetSocketAddress(0), Optional.empty(), LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(500)),
                 RaftLimits.DEFAULTS);
 

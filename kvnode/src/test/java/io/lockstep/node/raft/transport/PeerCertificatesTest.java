@@ -86,7 +86,10 @@ class PeerCertificatesTest {
                 RaftConfig.Cluster.of(7, List.of(one, two)),
                 Path.of("unused"),
                 new RaftConfig.Port(
-                        new InetSocketAddress(HERE, self.address().port()), Optional.of(tls), LinkFaultInjector.OPEN),
+                        self.address(),
+                        new InetSocketAddress(HERE, self.address().port()),
+                        Optional.of(tls),
+                        LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofSeconds(30)),
                 RaftLimits.DEFAULTS);
         PeerTransport transport = PeerTransport.start(config, guest -> true, TestLoops.CLIENTS);

@@ -96,7 +96,10 @@ class PeerTransportTest {
                 RaftConfig.Cluster.of(clusterId, members),
                 Path.of("unused"),
                 new RaftConfig.Port(
-                        new InetSocketAddress("127.0.0.1", port), Optional.ofNullable(tls), LinkFaultInjector.OPEN),
+                        self.address(),
+                        new InetSocketAddress("127.0.0.1", port),
+                        Optional.ofNullable(tls),
+                        LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(500)),
                 RaftLimits.DEFAULTS);
         PeerTransport transport = PeerTransport.start(config, guest -> true, TestLoops.CLIENTS);

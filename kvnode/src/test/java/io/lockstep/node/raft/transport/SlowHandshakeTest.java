@@ -58,7 +58,11 @@ class SlowHandshakeTest {
                 "test",
                 RaftConfig.Cluster.of(7, members),
                 Path.of("unused"),
-                new RaftConfig.Port(new InetSocketAddress(LOOPBACK, port), Optional.empty(), LinkFaultInjector.OPEN),
+                new RaftConfig.Port(
+                        self.address(),
+                        new InetSocketAddress(LOOPBACK, port),
+                        Optional.empty(),
+                        LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(500)),
                 RaftLimits.DEFAULTS);
         return PeerTransport.start(config, guest -> true, TestLoops.CLIENTS);

@@ -396,7 +396,11 @@ class SlowLinkTest {
                 "test",
                 RaftConfig.Cluster.of(7, members),
                 Path.of("unused"),
-                new RaftConfig.Port(new InetSocketAddress("127.0.0.1", port), Optional.empty(), LinkFaultInjector.OPEN),
+                new RaftConfig.Port(
+                        self.address(),
+                        new InetSocketAddress("127.0.0.1", port),
+                        Optional.empty(),
+                        LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(SILENCE_MILLIS / 2)),
                 RaftLimits.DEFAULTS);
         return PeerTransport.start(config, guest -> true, clientLoops);

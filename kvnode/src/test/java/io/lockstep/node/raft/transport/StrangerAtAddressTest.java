@@ -164,7 +164,7 @@ class StrangerAtAddressTest {
                 "test",
                 RaftConfig.Cluster.of(clusterId, members),
                 Path.of("unused"),
-                new RaftConfig.Port(address, Optional.empty(), LinkFaultInjector.OPEN),
+                new RaftConfig.Port(self.address(), address, Optional.empty(), LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(500)),
                 RaftLimits.DEFAULTS);
     }

@@ -23,7 +23,7 @@ class CallAdmissionChecksTest {
     private final RpcCall call = RpcCall.begin(Long.MAX_VALUE, 1_000_000_000);
     private boolean isElectionOverdue = true;
     private final CallAdmissionChecks admission =
-            new CallAdmissionChecks(node, FakeNode.CLUSTER_ID, () -> isElectionOverdue);
+            new CallAdmissionChecks(node, node, FakeNode.CLUSTER_ID, () -> isElectionOverdue);
 
     @Test
     void clientApiVersion_notText_isRefusedBeforeTheLeaderIsAskedFor() {

@@ -99,7 +99,7 @@ class RangeStreamServiceTest {
             }
             RpcCall opened = RpcCall.beginStream();
             opened.setReservation(memory.open(null, 1));
-            new CallAdmissionChecks(node, FakeNode.CLUSTER_ID, () -> false).open(name, metadata, opened);
+            new CallAdmissionChecks(node, node, FakeNode.CLUSTER_ID, () -> false).open(name, metadata, opened);
             RpcMetrics.ForMethod metrics = new RpcMetrics(new PrometheusRegistry()).of(rpc.method());
             this.allowed = allowed;
             this.call = new StreamCall<>(this, rpc, metrics, opened, false, TimeUnit.HOURS.toNanos(1));

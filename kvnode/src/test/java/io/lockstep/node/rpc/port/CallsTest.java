@@ -184,7 +184,7 @@ class CallsTest {
     @Test
     void learner_admitsTheLaterCallsOfAStaleCommand() {
         port.node.learner = true;
-        CallAdmissionChecks checks = new CallAdmissionChecks(port.node, 1, () -> false);
+        CallAdmissionChecks checks = new CallAdmissionChecks(port.node, port.node, 1, () -> false);
         for (Message request : List.of(
                 GET.toBuilder().setRevision(1).setMinRevision(1).build(),
                 LeaseTimeToLiveRequest.newBuilder().setMinRevision(1).build(),
