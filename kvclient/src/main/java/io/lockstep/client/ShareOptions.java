@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShareOptions {
     /**
      * Takes the rule, the retention and the names from a site that shares the prefix already. Otherwise the rule is
-     * {@link Rule#NEWEST}, the retention is seven days, and a site's name comes from its cluster id. Refuses if both
+     * {@link Rule#KEEP}, the retention is seven days, and a site's name comes from its cluster id. Refuses if both
      * sites have keys, and waits a minute for the links.
      */
     public static final ShareOptions DEFAULT = new ShareOptions();

@@ -86,7 +86,7 @@ final class UpCommand implements Callable<Integer> {
             names = "--conflicts",
             paramLabel = "RULE",
             description =
-                    "With --share: newest or keep, as for \"kv site share\". Default: the rule of the peers, or newest.")
+                    "With --share: newest or keep, as for \"kv site share\". Default: the rule of the peers, or keep.")
     @Nullable
     Rule rule;
 

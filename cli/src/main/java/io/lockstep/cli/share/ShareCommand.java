@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
             "A site that its peers refuse, because it was expelled or restored from an old backup, returns with --copy or --merge.",
             "",
             "Examples:",
-            "  kv site share carts/ --with b --conflicts keep",
+            "  kv site share carts/ --with b",
             "  kv site share carts/ --with 10.1.0.1:2379 --name paris --their-name tokyo",
             "  kv site share carts/ --retention 720h",
             "  kv site share carts/ --with a --copy --site b      b gets the keys of a"
@@ -64,9 +64,8 @@ final class ShareCommand extends MutatingShareCommand {
     @Option(
             names = "--conflicts",
             paramLabel = "RULE",
-            description =
-                    "What happens to the losing version of a conflict. newest: it is dropped after the retention."
-                            + " keep: it stays until somebody resolves the conflict. Default: the rule of the peers, or newest.")
+            description = "What happens to the losing version of a conflict. newest: it is dropped after the retention."
+                    + " keep: it stays until somebody resolves the conflict. Default: the rule of the peers, or keep.")
     @Nullable
     Rule rule;
 

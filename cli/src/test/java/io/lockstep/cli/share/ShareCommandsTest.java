@@ -75,7 +75,7 @@ final class ShareCommandsTest {
 
     @Test
     void deletionAgainstPut_isAConflictAtBothSites_untilOneResolvesIt() {
-        done("a", share("cut/", "a", "b") + " --conflicts keep");
+        done("a", share("cut/", "a", "b"));
         done("a", "put cut/ada milk --ack sites");
         done("a", "site cut");
         try {
@@ -175,7 +175,8 @@ final class ShareCommandsTest {
     @Test
     void share_withoutAnotherSite_changesTheTermsAtAllSites() {
         assertThat(failed("a", "site share terms/ --conflicts keep")).contains("does not share terms/");
-        done("a", share("terms/", "a", "b") + " --retention 2h");
+        done("a", share("terms/", "a", "b") + " --conflicts newest --retention 2h");
+        assertThat(done("a", share("terms/", "a", "b"))).contains("the newest write wins");
 
         for (int time = 0; time < 2; time++) {
             assertThat(done("b", "site share terms/ --conflicts keep")).contains("are kept", "the retention is 2h");

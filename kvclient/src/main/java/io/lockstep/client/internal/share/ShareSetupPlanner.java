@@ -184,7 +184,7 @@ final class ShareSetupPlanner {
         Optional<Long> retention = Optional.of(setupRequest.retentionMillis()).filter(millis -> millis > 0);
         return Join.newBuilder()
                 .setRule(agreed(Optional.ofNullable(setupRequest.rule()), Share::getRule, ShareSetupPlanner::ruleText)
-                        .orElse(ConflictRule.NEWEST))
+                        .orElse(ConflictRule.KEEP))
                 .setRetentionMillis(agreed(retention, Share::getRetentionMillis, ShareSetupPlanner::retentionText)
                         .orElse(0L))
                 .build();
