@@ -54,7 +54,7 @@ public record SitePrinter(Format format) {
         if (status.copiedRevision() > 0) {
             return " while revision " + number(status.copiedRevision()) + " is copied";
         }
-        Optional<Link> link = status.link().filter(known -> known.newestRevision() > 0);
+        Optional<Link> link = status.link().filter(known -> isComparable(status, known));
         String behind = link.isEmpty() ? "" : ", " + number(status.behind()) + " behind";
         if (link.isPresent() && !link.get().connected()) {
             return behind + link.get().heardAgo().map(SitePrinter::heard).orElse("");
@@ -63,6 +63,11 @@ public record SitePrinter(Format format) {
                 + (site.stalenessMillis().isPresent()
                         ? ", at most " + number(site.stalenessMillis().getAsLong()) + " ms stale"
                         : "");
+    }
+
+    /** A standby that refuses its source's changes may have the same revision as the source, but other keys. */
+    private static boolean isComparable(SiteStatus status, Link link) {
+        return link.newestRevision() > 0 && (link.problem().isEmpty() || status.behind() > 0);
     }
 
     private static String heard(Duration ago) {
@@ -91,8 +96,10 @@ public record SitePrinter(Format format) {
                 .number("copied_revision", status.copiedRevision());
         status.source().ifPresent(source -> json.raw("source", site(site.other(), source)));
         status.link()
-                .ifPresent(link -> json.raw("behind", status.behind())
-                        .raw("connected", link.connected())
+                .filter(link -> isComparable(status, link) && (link.connected() || status.behind() > 0))
+                .ifPresent(link -> json.raw("behind", status.behind()));
+        status.link()
+                .ifPresent(link -> json.raw("connected", link.connected())
                         .flag("etcd", link.etcd())
                         .number("source_revision", link.newestRevision())
                         .number("copies", link.fullCopies())

@@ -51,6 +51,17 @@ final class SitePrinterTest {
     }
 
     @Test
+    void standby_thatCannotCompareWithItsSource_isNeverZeroBehind() {
+        Link refusing = link(true, 88_000, "a has another history");
+
+        assertThat(printed(Format.simple, follower(0, refusing))).doesNotContain("behind");
+        for (Link link : List.of(refusing, link(false, 88_112, ""), link(false, 0, ""))) {
+            assertThat(printed(Format.json, follower(0, link))).doesNotContain("behind");
+        }
+        assertThat(printed(Format.json, follower(0, link(true, 88_112, "")))).contains("\"behind\":0");
+    }
+
+    @Test
     void siteThatMayNotRegister_isAWarning() {
         Link link = new Link(
                 true,
