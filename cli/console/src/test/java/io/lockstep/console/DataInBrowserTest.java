@@ -210,6 +210,61 @@ final class DataInBrowserTest {
     }
 
     @Test
+    void conflict_withAVersionThatHasALease_namesTheLease() {
+        keys.put("owner", "first");
+        data().click("owner").click("Edit").type("Value", "mine");
+        try (Lease lease = keys.openLease(Duration.ofMinutes(5))) {
+            keys.put("owner", "theirs", PutOptions.DEFAULT.lease(lease));
+
+            page.click("Save")
+                    .sees("Somebody else has changed", "the lease " + Long.toHexString(lease.id()))
+                    .click("Cancel");
+        }
+    }
+
+    @Test
+    void draftOfANewKey_afterAVisitToAnotherView_keepsItsName() {
+        keys.put("app/old", "");
+        data().click("app/").click("New key").type("Value", "draft").type("Key", "app/new");
+        page.click("Watch").sees("Watching all keys").driver.navigate().back();
+
+        page.sees("your unsaved text").click("Save").sees("Version 1");
+
+        assertThat(keys.get("app/new")).contains("draft");
+        assertThat(keys.get("app/")).isEmpty();
+    }
+
+    @Test
+    void newKey_inAFolderWhoseNameIsNotText_isCreatedInThatFolder() {
+        keys.put(ByteString.fromHex("e92f61"), ByteString.EMPTY, PutOptions.DEFAULT);
+
+        data().click("\\xe9/")
+                .click("New key")
+                .sees("Key, after \\xe9/")
+                .type("Key", "b")
+                .click("Save")
+                .sees("Version 1");
+
+        assertThat(keys.read(ByteString.fromHex("e92f62"), GetOptions.DEFAULT).first())
+                .isPresent();
+    }
+
+    @Test
+    void text_typedDuringASlowSave_staysInTheEditor_andCanBeSaved() {
+        data().click("New key").type("Key", "slow").type("Value", "one");
+        page.driver.executeScript("const plain = fetch; const held = new Promise((go) => { window.release = go; });"
+                + " window.fetch = (url, request) => plain(url, request)"
+                + ".then((response) => (url === 'api/save' ? held.then(() => response) : response));");
+
+        page.click("Save").type("Value", "two").driver.executeScript("release()");
+
+        page.sees("is not saved yet");
+        assertThat(keys.get("slow")).contains("one");
+        page.click("Save").sees("Version 2");
+        assertThat(keys.get("slow")).contains("two");
+    }
+
+    @Test
     void newKey_isCreated_andDeletedOnlyAsItWasSeen() {
         data().click("New key")
                 .type("Key", "fresh")

@@ -3,9 +3,26 @@ import { call, useAction } from './api.js';
 import { editable, Notice, submitted, toBase64, toText, typed, Value } from './parts.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 
-/** Unsaved texts by key, with the version that each is based on. They survive a visit to another view, and a restore. */
-export const drafts = new Map(/** @type {[string, {text: string, base?: Details}][]} */ ([]));
+/**
+ * What a person has typed, and the version that it is based on. A new key consists of the bytes of folder, and the name.
+ * @typedef {ReturnType<typeof editable> & {folder: string, name: string, base?: Details}} Draft
+ */
+
+/** Unsaved drafts by key. They survive a visit to another view, and a restore. */
+export const drafts = new Map(/** @type {[string, Draft][]} */ ([]));
 addEventListener('beforeunload', (event) => drafts.size > 0 && event.preventDefault());
+
+/**
+ * The field for a new key's name starts with the prefix, unless a text field would change some of its bytes.
+ * @type {(prefix: string, base?: Details) => Draft}
+ */
+function newDraft(prefix, base) {
+  const name = toText(atob(prefix)).replace(/[\r\n]/g, '');
+  return { ...editable(base?.value), base, ...(toBase64(name) === prefix ? { folder: '', name } : { folder: atob(prefix), name: '' }) };
+}
+
+/** @param {string} bytes one character for each byte */
+const escaped = (bytes) => bytes.replace(/[^ -~]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
 
 /** @param {{theirs: Details, isNew: boolean}} props */
 function Clash({ theirs, isNew }) {
@@ -18,21 +35,20 @@ function Clash({ theirs, isNew }) {
 /** @param {{place: import('./keys.js').Place, seen?: Details, done: (key?: string) => void}} props */
 export function Editor({ place, seen, done }) {
   const id = place.key;
-  const [restored] = useState(drafts.get(id));
-  const base = restored ? restored.base : seen;
-  const [stored] = useState(() => editable(base?.value));
-  const [text, setText] = useState(restored?.text ?? stored.text);
-  const [name, setName] = useState(toText(atob(place.prefix)));
+  const [draft, setDraft] = useState(() => drafts.get(id) ?? newDraft(place.prefix, seen));
+  const [note, setNote] = useState(drafts.has(id) ? 'This is your unsaved text from before. Cancel discards it.' : '');
   const [clash, setClash] = useState(/** @type {Details | null} */ (null));
   const action = useAction();
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
   useEffect(() => /** @type {HTMLElement | undefined} */ (form.current?.elements[0])?.focus(), []);
 
-  const key = place.key || toBase64(name);
-  const theirs = clash?.key.base64 === key ? clash : null;
-  const edit = (/** @type {string} */ next) => {
-    drafts.set(id, { text: next, base });
-    setText(next);
+  const key = place.key || btoa(draft.folder + atob(toBase64(draft.name)));
+  const [base, theirs] = [draft.base, clash].map((version) => (version?.key.base64 === key ? version : undefined));
+  const lease = (theirs ?? base)?.lease;
+  const edit = (/** @type {Partial<Draft>} */ change) => {
+    const next = { ...(drafts.get(id) ?? draft), ...change };
+    drafts.set(id, next);
+    setDraft(next);
   };
   const close = (saved = '') => {
     drafts.delete(id);
@@ -40,26 +56,33 @@ export function Editor({ place, seen, done }) {
   };
   const save = ({ modRevision: revision = '0', hash = '' } = {}) =>
     action.run(async () => {
-      const value = stored.encode(text);
-      const { changed, current } = await call('save', { site: place.site, key, value, revision, hash });
-      if (changed) close(key);
-      else setClash(current);
+      const sent = drafts.get(id);
+      const { changed, current } = await call('save', { site: place.site, key, value: draft.encode(draft.text), revision, hash });
+      setClash(changed ? null : current);
+      if (changed && drafts.get(id) === sent) close(key);
+      else if (changed && drafts.has(id)) {
+        edit({ base: current });
+        setNote('The save has succeeded, but what you typed meanwhile is not saved yet.');
+      }
     });
   return html`
     <form class="stack" ref=${form} onSubmit=${submitted(() => save(base))}>
-      <${Notice} tone="warn" text=${restored && 'This is your unsaved text from before. Cancel discards it.'} />
-      ${!place.key && html`<label>Key<input required value=${name} onInput=${typed(setName)} /></label>`}
+      <${Notice} tone="warn" text=${note} />
+      ${!place.key && html`
+        <label>${draft.folder ? `Key, after ${escaped(draft.folder)}` : 'Key'}
+          <input required value=${draft.name} onInput=${typed((name) => edit({ name }))} />
+        </label>`}
       <label>
-        ${stored.kind === 'Binary' ? 'Value, in Base64 because a browser would change some of its bytes' : 'Value'}
-        <textarea rows="10" spellcheck=${false} value=${text} onInput=${typed(edit)}></textarea>
+        ${draft.kind === 'Binary' ? 'Value, in Base64 because a browser would change some of its bytes' : 'Value'}
+        <textarea rows="10" spellcheck=${false} value=${draft.text} onInput=${typed((text) => edit({ text }))}></textarea>
       </label>
       <p class="row">
         <button class="primary" aria-disabled=${action.busy}>Save</button>
         <button type="button" onClick=${() => close()}>Cancel</button>
       </p>
       <${Notice} text=${action.error} />
-      ${theirs && html`
-        <${Clash} theirs=${theirs} isNew=${!base?.value} />
-        <p><button type="button" class="danger" onClick=${() => save(theirs)}>Replace it with my text</button></p>`}
+      ${theirs && html`<${Clash} theirs=${theirs} isNew=${!base?.value} />`}
+      <${Notice} tone="warn" text=${lease && `The key has the lease ${lease}, so your text will be deleted when that lease ends.`} />
+      ${theirs && html`<p><button type="button" class="danger" onClick=${() => save(theirs)}>Replace it with my text</button></p>`}
     </form>`;
 }
