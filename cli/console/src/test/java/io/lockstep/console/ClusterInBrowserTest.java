@@ -177,6 +177,13 @@ final class ClusterInBrowserTest {
                         .seesIn("[data-label=Latency]", "s")
                         .hide(".members th:last-child, [data-label=Version]")
                         .photograph("cluster");
+
+                page.click("Site tokyo").sees("Members of site tokyo");
+                page.eventually(() -> assertThat(page.text("[data-label=Lag]")).isEqualTo("0 0 0"));
+                nodes.forEach(node -> node.faults().crash());
+                page.sees("No member answers")
+                        .seesIn("[data-label=Lag]", "unknown unknown unknown")
+                        .seesIn(".site .badge.warn", "Standby, may lack writes");
             }
         } finally {
             nodes.forEach(node -> node.faults().crash());

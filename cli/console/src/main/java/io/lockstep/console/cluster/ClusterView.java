@@ -53,7 +53,8 @@ public record ClusterView(List<SiteView> sites, List<Link> links, List<Problem> 
             @Nullable Figures figures) {}
 
     /**
-     * @param lag the log entries by which the member trails the most advanced one
+     * @param lag the log entries by which the member trails the most advanced one; at a standby, the revisions of
+     *     the source that it lacks
      * @param quotaBytes 0 if there is no quota
      * @param spaceWarning empty if the member has enough space, or is of a release that does not warn
      * @param clockWarning empty unless the member has noticed a wrong clock
@@ -61,7 +62,7 @@ public record ClusterView(List<SiteView> sites, List<Link> links, List<Problem> 
     public record Figures(
             String version,
             long term,
-            double lag,
+            @Nullable Double lag,
             @Nullable Double stalenessMillis,
             @Nullable Double callsPerSecond,
             @Nullable Double latencyMillis,

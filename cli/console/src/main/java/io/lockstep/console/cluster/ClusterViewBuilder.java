@@ -98,7 +98,7 @@ final class ClusterViewBuilder {
                 .orElse(site.toString());
     }
 
-    private static MemberView member(MemberEntry entry, SiteMembers siteMembers) {
+    private MemberView member(MemberEntry entry, SiteMembers siteMembers) {
         Member member = entry.member();
         String name = member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
         String id = siteMembers.id() + "/" + (member.getID() == 0 ? name : Long.toHexString(member.getID()));
@@ -132,12 +132,12 @@ final class ClusterViewBuilder {
         };
     }
 
-    private static Figures figures(PolledStatus seen, PolledStatus bestInformed) {
+    private Figures figures(PolledStatus seen, PolledStatus bestInformed) {
         StatusResponse status = seen.status();
         return new Figures(
                 status.getLockstepVersion().isEmpty() ? "etcd " + status.getVersion() : status.getLockstepVersion(),
                 status.getRaftTerm(),
-                Math.max(0, bestInformed.status().getRaftAppliedIndex() - status.getRaftAppliedIndex()),
+                lag(status, bestInformed),
                 millis(Served.of(status.getHeader()).staleness()),
                 seen.load().callsPerSecond(),
                 seen.load().latencyMillis(),
@@ -146,6 +146,25 @@ final class ClusterViewBuilder {
                 status.getSpaceWarning(),
                 status.getClockWarning(),
                 seen.load().stalled());
+    }
+
+    private @Nullable Double lag(StatusResponse member, PolledStatus bestInformed) {
+        SiteStatus site = bestInformed.setup().site();
+        if (site == null || site.role() != SiteStatus.Role.FOLLOWS) {
+            return (double) Math.max(0, bestInformed.status().getRaftAppliedIndex() - member.getRaftAppliedIndex());
+        }
+        boolean replicates = trouble(site).isEmpty();
+        long reported =
+                replicates ? site.link().map(SiteStatus.Link::newestRevision).orElse(0L) : 0;
+        long newest = membersBySite.stream()
+                .filter(other -> site.source().filter(other::matches).isPresent())
+                .map(SiteMembers::bestInformed)
+                .filter(PolledStatus::leads)
+                .mapToLong(source -> source.status().getHeader().getRevision())
+                .reduce(reported, Math::max);
+        long lag = newest - member.getHeader().getRevision();
+        // Without a working link, equal revisions prove nothing: the two histories may differ.
+        return lag > 0 || (replicates && newest > 0) ? Double.valueOf(Math.max(0, lag)) : null;
     }
 
     /** Returns the links on which this site receives changes. Only its leader pulls them, so it needs one. */

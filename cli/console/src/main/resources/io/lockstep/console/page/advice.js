@@ -41,7 +41,7 @@ export const ADVICE = {
     steps: [
       { text: 'The site may be healthy, and only unreachable from here. Check the addresses and the certificates.', command: 'kv endpoint health' },
       { text: 'If the members are down, start them; "kv up" does that for a cluster on this machine. Nothing is lost while a majority of their disks is intact.' },
-      { text: 'If the site is gone, promote its standby, or restore a backup. Sites that share a prefix with it continue by themselves.' },
+      { text: 'If the site is gone, promote its standby, or restore a backup. Either may lack the newest writes. Sites that share a prefix with it continue by themselves.' },
     ],
     manual: 'docs/operate/recovery.md#a-site-is-lost',
   },

@@ -25,7 +25,7 @@ function row({ name, state, address: endpoint, figures }) {
   return [
     ...who,
     figures.stalenessMillis === undefined ? 'not proven' : `≤ ${bound(figures.stalenessMillis)}`,
-    grouped(figures.lag),
+    figures.lag === undefined ? 'unknown' : grouped(figures.lag),
     figure(figures.callsPerSecond, '/s'),
     figure(figures.latencyMillis, 'ms'),
     figure(figures.sizeBytes, 'B') + (figures.quotaBytes > 0 ? ` of ${figure(figures.quotaBytes, 'B')}` : ''),

@@ -95,6 +95,9 @@ function Role({ site, picture }) {
   }
   if (site.role === 'SUPERSEDED') return html`<${Badge} tone="bad">Superseded<//>`;
   if (picture.problems.some((each) => each.site === site.id && each.critical)) return html`<${Badge} tone="bad">Needs attention<//>`;
+  const isLate = picture.problems.some((each) => each.site === site.id && each.advice === 'link')
+    || site.members.some(({ figures }) => figures && figures.lag === undefined);
+  if (site.role === 'FOLLOWS' && isLate) return html`<${Badge} tone="warn">Standby, may lack writes<//>`;
   return html`<${Badge} tone="good">${site.role === 'FOLLOWS' ? 'Standby' : 'Accepts writes'}<//>`;
 }
 

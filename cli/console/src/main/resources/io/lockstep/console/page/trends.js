@@ -17,7 +17,7 @@ const MAX_RATE = 1e6;
  */
 const OF_MEMBERS = {
   staleness: { title: 'Proven staleness', hint: 'No copy is older. Up to 2 s is normal.', unit: 'ms', top: 10_000, of: (f) => f.stalenessMillis },
-  lag: { title: 'Lag', hint: 'Log entries that a member has yet to apply.', unit: '', top: 20, of: (f) => f.lag },
+  lag: { title: 'Lag', hint: 'Log entries that a member has yet to apply. At a standby, the source’s revisions.', unit: '', top: 20, of: (f) => f.lag },
   calls: { title: 'Calls', hint: 'Reads and writes of keys, from all clients.', unit: '/s', top: 10, of: (f) => f.callsPerSecond },
   latency: { title: 'Latency', hint: 'The mean time of those calls in the member.', unit: 'ms', top: 20, of: (f) => f.latencyMillis },
   space: { title: 'Space', hint: 'The size of the keys and their history.', unit: 'B', top: 2 ** 25, of: (f) => f.sizeBytes },

@@ -3,7 +3,7 @@
 type State = 'LEADER' | 'FOLLOWER' | 'LEARNER' | 'NO_LEADER' | 'REFUSES' | 'SILENT' | 'PENDING';
 type Action = 'KILL' | 'PAUSE' | 'SLOW' | 'CUT' | 'HEAL';
 type Figures = {
-  version: string; term: string; lag: number; stalenessMillis?: number; callsPerSecond?: number; latencyMillis?: number;
+  version: string; term: string; lag?: number; stalenessMillis?: number; callsPerSecond?: number; latencyMillis?: number;
   sizeBytes: number; quotaBytes: number; spaceWarning: string; clockWarning: string;
 };
 type Member = { id: string; name: string; address: string; state: State; figures?: Figures };

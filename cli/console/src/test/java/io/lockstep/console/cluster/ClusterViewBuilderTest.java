@@ -6,15 +6,19 @@ import io.lockstep.api.Member;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.client.Endpoint;
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
 import io.lockstep.console.cluster.ClusterView.MemberView;
 import io.lockstep.console.cluster.ClusterView.Problem;
 import io.lockstep.console.cluster.ClusterView.State;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class ClusterViewBuilderTest {
@@ -64,6 +68,52 @@ final class ClusterViewBuilderTest {
                 .extracting(MemberView::state)
                 .containsExactly(State.NO_LEADER, State.LEADER, State.FOLLOWER);
         assertThat(from("n1").problems()).extracting(Problem::advice).containsExactly("partition");
+    }
+
+    /** Returns the lag of a standby at revision 10, whose source last reported that revision and is now at the given one. */
+    private @Nullable Double lagOfStandby(boolean connected, long sourceRevision) {
+        StatusResponse.Builder source = status(1, 1, 1);
+        source.getHeaderBuilder().setRevision(sourceRevision);
+        answers("n1", source);
+        Endpoint endpoint = Endpoint.parse("standby:2379");
+        SiteStatus site = new SiteStatus(
+                8,
+                1,
+                10,
+                SiteStatus.Role.FOLLOWS,
+                0,
+                Optional.of(new Site(7, List.of(Endpoint.parse("n1:2379")))),
+                List.of(),
+                0,
+                0,
+                Optional.of(new SiteStatus.Link(
+                        true, connected, false, 10, Optional.empty(), Optional.empty(), 0, 0, Optional.empty())),
+                Optional.empty(),
+                List.of(),
+                0,
+                false,
+                List.of());
+        StatusResponse.Builder standby = status(1, 1, 1);
+        standby.getHeaderBuilder().setClusterId(8).setRevision(10);
+        statuses.put(
+                endpoint,
+                new PolledStatus(
+                        endpoint,
+                        PolledStatus.Contact.ANSWERS,
+                        "",
+                        standby.build(),
+                        new PolledStatus.Topology(List.of(), site, List.of()),
+                        MemberMetrics.Load.UNKNOWN));
+        return Objects.requireNonNull(
+                        from("standby").sites().get(0).members().get(0).figures())
+                .lag();
+    }
+
+    @Test
+    void lag_ofAStandby_isMeasuredAgainstItsSource() {
+        assertThat(lagOfStandby(true, 10)).isZero();
+        assertThat(lagOfStandby(false, 15)).isEqualTo(5);
+        assertThat(lagOfStandby(false, 10)).isNull();
     }
 
     @Test
