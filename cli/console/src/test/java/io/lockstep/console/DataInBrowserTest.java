@@ -239,6 +239,7 @@ final class DataInBrowserTest {
         keys.put(ByteString.fromHex("e92f61"), ByteString.EMPTY, PutOptions.DEFAULT);
 
         data().click("\\xe9/")
+                .sees("1 key with this prefix")
                 .click("New key")
                 .sees("Key, after \\xe9/")
                 .type("Key", "b")
