@@ -110,6 +110,9 @@ public final class EtcdSnapshotStreamer implements BackupPieces {
         if (skippedRevisions > 0) {
             return new RevisionBounds(current, current);
         }
+        if (!stored.gaps().isEmpty()) { // etcd can't mark only a gap as compacted
+            return new RevisionBounds(current, stored.gaps().get(stored.gaps().size() - 1).to());
+        }
         return versions.lacksChangesOf(stored.compact())
                 ? new RevisionBounds(current, Math.min(current, stored.compact() + 1))
                 : stored;

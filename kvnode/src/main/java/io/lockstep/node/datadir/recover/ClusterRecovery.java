@@ -311,17 +311,18 @@ public final class ClusterRecovery implements AutoCloseable {
                         replica.memberDirectory().isEmpty() && replica.data().isEmpty())
                 .forEach(replica -> plan.addWaiting(
                         replica.report().toBuilder().clearHistory().clearCommitted()));
-        // An etcd that loses nothing is only converted, so its clients can resume their watches.
-        boolean isConversion = selector.best().getKind() == CopyReport.Kind.ETCD && selector.losesNothing();
-        if (SiteRestoreRules.maySkip(site) && !isConversion) {
+        if (SiteRestoreRules.maySkip(site)) {
             // Clients have seen the revisions of the unused copies too, which may be ahead of this machine's clock.
             long seen = selector.copies().stream()
                     .mapToLong(CopyReport::getRevision)
                     .reduce(archiveEndRevision, Math::max);
             long nowMicros = TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli());
-            plan.setSkippedRevisions(seen
-                    - selector.best().getRevision()
-                    + SiteRestoreRules.skippedByForce(seen, site.getEpoch(), nowMicros));
+            // Even a complete directory of etcd may have been restored from an old snapshot.
+            CopyReport.Kind kind = selector.best().getKind();
+            long start = kind == CopyReport.Kind.BACKUP || kind == CopyReport.Kind.ETCD
+                    ? SiteRestoreRules.startOfRestore(site, seen, now.toEpochMilli())
+                    : seen + SiteRestoreRules.skippedByForce(seen, site.getEpoch(), nowMicros);
+            plan.setSkippedRevisions(start - selector.best().getRevision());
         }
         return plan.build();
     }
@@ -383,13 +384,12 @@ public final class ClusterRecovery implements AutoCloseable {
         Map<String, HostPort> members = plan.getPeerUrlsList().stream()
                 .collect(Collectors.toMap(url -> url, url -> HostPort.parse("peer-urls", url)));
         Founding bootstrap = Founding.of(members, plan.getToken());
-        long skipped = plan.getSkippedRevisions();
         // Like a forced start, and unlike a restore, a recovery keeps the site's role and the sites that it knows.
         StateRestorer.Changes changes = new StateRestorer.Changes(
                 bootstrap.clusterId(),
                 FirstStartIdentity.recordsOf(bootstrap),
-                skipped,
-                skipped > 0,
+                plan.getSkippedRevisions(),
+                StateRestorer.Jump.KEEPS_HISTORY,
                 List.of(),
                 StateRestorer.Cause.FORCED);
         Path old = new DirectorySwap(memberDirectory.directory())

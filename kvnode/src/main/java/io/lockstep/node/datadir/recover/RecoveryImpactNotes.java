@@ -17,7 +17,7 @@ final class RecoveryImpactNotes {
         List<String> lines = new ArrayList<>();
         if (plan.getSkippedRevisions() > 0) {
             lines.add("Its revision jumps to " + (data.revision() + plan.getSkippedRevisions())
-                    + " and its history is compacted, so that clients read their keys again.");
+                    + ", and clients that have seen lost changes read their keys again.");
         }
         SiteRecord site = data.site();
         if (site.getRole() == SiteRecord.Role.FOLLOWS) {

@@ -198,12 +198,6 @@ public class BackupCommands {
                     + " or empty. Restore each member from the same file and with the same options, then start"
                     + " them. Reads the same variables and settings file as a node.")
     static final class RestoreCommand implements Callable<Integer> {
-        /**
-         * More than a year at 30,000 writes a second. All members must skip the same number, so it can't depend on a
-         * clock.
-         */
-        private static final long STANDARD_BUMP = 1_000_000_000_000L;
-
         @ParentCommand
         private @Nullable BackupCommands parent;
 
@@ -224,14 +218,12 @@ public class BackupCommands {
         @Option(
                 names = "--bump-revision",
                 paramLabel = "N",
-                description = "How many revisions --mark-compacted skips. Default: a million million.")
-        private @Nullable Long bump;
+                description = "Skip exactly this many revisions. By default, the new cluster skips all that clients can have seen since the backup.")
+        private long bump = BackupRestorer.BY_CLOCK;
 
         @Option(
                 names = "--mark-compacted",
-                description =
-                        "Skip the revisions that clients may have seen since the backup, and mark them as compacted, so that"
-                                + " clients list their keys again.")
+                description = "Goes with --bump-revision, as in etcdutl: the history is then compacted.")
         private boolean markCompacted;
 
         @Option(
@@ -262,7 +254,7 @@ public class BackupCommands {
                     target,
                     members,
                     flags.value(Settings.INITIAL_CLUSTER_TOKEN),
-                    skipped(),
+                    bump,
                     markCompacted,
                     skipDigest,
                     source.stream().map(RestoreCommand::clientAddress).toList());
@@ -271,25 +263,15 @@ public class BackupCommands {
                         Objects.requireNonNull(file),
                         Objects.requireNonNull(parent).listener(),
                         flags.value(Settings.QUOTA_BACKEND_BYTES));
+                long revision = manifest.getRevision() + (restore.jumpsByClock() ? 0 : restore.skipped(manifest));
                 System.out.println(
-                        "restored revision " + (manifest.getRevision() + restore.skipped(manifest)) + " with "
+                        "restored revision " + revision + " with "
                                 + manifest.getKeys() + " keys for member " + name + " in " + target
                                 + (source.isEmpty() ? "" : ", to follow " + String.join(",", source)));
                 return 0;
             } catch (UncheckedIOException | StorageException e) {
                 throw new IOException("the backup can't be restored into " + target, e);
             }
-        }
-
-        private long skipped() {
-            if (bump != null) {
-                return bump;
-            }
-            if (markCompacted && !source.isEmpty()) {
-                throw new ConfigException("--follow and --mark-compacted exclude each other: a standby must keep the"
-                        + " same revisions as the cluster that it follows");
-            }
-            return markCompacted ? STANDARD_BUMP : 0;
         }
 
         /** An address without a scheme is stored as it is, because the node's settings decide whether it means TLS. */

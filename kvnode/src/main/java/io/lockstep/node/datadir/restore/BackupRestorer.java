@@ -32,7 +32,7 @@ import java.util.Objects;
  *
  * @param name the member's name in the cluster
  * @param directory its data directory; absent or empty
- * @param bumpRevisions as in {@link StateRestorer.Changes}
+ * @param bumpRevisions how many revisions to skip, or {@link #BY_CLOCK}
  * @param source the client addresses of the cluster that the new one follows; empty if the new cluster leads
  */
 public record BackupRestorer(
@@ -44,18 +44,21 @@ public record BackupRestorer(
         boolean markCompacted,
         boolean skipDigest,
         List<String> source) {
+    /** The default: the first leader skips all revisions that the original cluster can have used. A standby skips none. */
+    public static final long BY_CLOCK = Long.MIN_VALUE;
+
     public BackupRestorer {
         cluster = Map.copyOf(cluster);
         source = List.copyOf(source);
-        if (!source.isEmpty() && bumpRevisions != 0) {
+        if (!source.isEmpty() && (bumpRevisions > 0 || markCompacted)) {
             throw new ConfigException(
-                    "--follow and --bump-revision exclude each other: a standby must keep the same revisions"
+                    "--follow and " + (bumpRevisions > 0 ? "--bump-revision" : "--mark-compacted") + " exclude each other: a standby must keep the same revisions"
                             + " as the cluster that it follows");
         }
-        if (bumpRevisions < 0) {
+        if (bumpRevisions < 0 && bumpRevisions != BY_CLOCK) {
             throw new ConfigException("--bump-revision: \"" + bumpRevisions + "\" must be 0 or more");
         }
-        if (bumpRevisions > 0 != markCompacted) {
+        if (bumpRevisions != BY_CLOCK && bumpRevisions > 0 != markCompacted) {
             throw new ConfigException("--bump-revision and --mark-compacted belong together: clients must learn that"
                     + " revisions were skipped");
         }
@@ -125,14 +128,18 @@ public record BackupRestorer(
     private BackupManifest convert(EtcdDataReader reader, ReadProgressListener listener) throws IOException {
         Path scratch = DataDirEntry.BACKUP.in(directory);
         EtcdImport converted = EtcdImport.of(reader, scratch, listener);
-        bootstrapState(converted.digest(), bumpRevisions, converted::moveInto);
+        bootstrapState(converted.digest(), skipped(converted.manifest()), converted::moveInto);
         DurableFiles.delete(scratch);
         return converted.manifest();
     }
 
+    boolean jumpsByClock() {
+        return bumpRevisions == BY_CLOCK && source.isEmpty();
+    }
+
     /**
-     * Returns how many revisions the restore skips. A backup from an archive requests a skip, but a standby never
-     * skips.
+     * Returns how many revisions the restore skips at least. A backup from an archive requests a skip, but a standby
+     * never skips.
      */
     long skipped(BackupManifest manifest) {
         return source.isEmpty() ? Math.max(bumpRevisions, manifest.getSkippedRevisions()) : 0;
@@ -140,16 +147,17 @@ public record BackupRestorer(
 
     /** Unpacks the state, and gives it the id and the member list of the new cluster. */
     private void bootstrapState(byte[] digest, long skipped, StateRestorer.Unpacker unpacker) throws IOException {
-        String origin = HexFormat.of().formatHex(digest) + "+" + skipped
+        String origin = HexFormat.of().formatHex(digest) + "+" + skipped + (jumpsByClock() ? "+clock" : "")
                 + (source.isEmpty() ? "" : "+" + String.join(",", source));
         // The cluster id depends on the backup. So the new cluster refuses sessions of the old cluster, and members
         // that were restored from other data.
         Founding bootstrap = Founding.of(cluster, clusterToken, origin);
+        StateRestorer.Jump jump = jumpsByClock() ? StateRestorer.Jump.BY_LEADER : StateRestorer.Jump.COMPACTS;
         StateRestorer.make(
                 DataDirEntry.STATE.in(directory),
                 unpacker,
                 new StateRestorer.Changes(
-                        bootstrap.clusterId(), FirstStartIdentity.recordsOf(bootstrap), skipped, skipped > 0, source));
+                        bootstrap.clusterId(), FirstStartIdentity.recordsOf(bootstrap), skipped, jump, source));
         RestoreMarkerFile.write(directory, origin);
     }
 }

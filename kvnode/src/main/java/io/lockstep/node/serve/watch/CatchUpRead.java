@@ -5,6 +5,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.mvcc.ChangeChunk;
 import io.lockstep.node.state.mvcc.ChangeHistory;
+import io.lockstep.node.state.mvcc.RevisionBounds.Gap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -68,12 +69,18 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
      * @param compactRevision the oldest revision at which a watcher can continue
      * @param chunk the changes; empty and without progress if the first revision is compacted
      */
-    record Found(CatchUpRead asked, long compactRevision, ChangeChunk chunk) {
+    record Found(CatchUpRead asked, long compactRevision, List<Gap> gaps, ChangeChunk chunk) {
         /**
          * Returns the oldest revision at which the watcher can continue. A revision that is too large for it counts as
-         * compacted, so that its client restarts after that.
+         * compacted, so that its client restarts after that. A watcher can cross a gap only if its client has seen
+         * none of the gap's revisions, whose changes a restore has lost.
          */
         long oldestFor(Watcher watcher) {
+            for (Gap gap : gaps) {
+                if (gap.contains(watcher.next) && gap.contains(watcher.next - 1)) {
+                    return gap.to();
+                }
+            }
             return asked.isOverwhelmed(watcher) ? Math.max(asked.from + 1, compactRevision) : compactRevision;
         }
 
@@ -95,7 +102,7 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
         }
         furthestBehind.values().forEach(index::add);
         try {
-            return new Found(this, view.oldestWatchable(), view.changes(from, limit, this));
+            return new Found(this, view.oldestWatchable(), view.gaps(), view.changes(from, limit, this));
         } catch (KvException compacted) {
             if (from >= view.compactRevision()) {
                 throw compacted;
@@ -153,7 +160,7 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
 
     /** Returns an empty result, after which all watchers continue where they were. */
     Found nothing(long compactRevision) {
-        return new Found(this, compactRevision, new ChangeChunk(from - 1, List.of()));
+        return new Found(this, compactRevision, List.of(), new ChangeChunk(from - 1, List.of()));
     }
 
     List<Watcher> watchers() {

@@ -148,6 +148,13 @@ public final class SourceFollower implements AutoCloseable {
         if (replication.isConnected()) {
             clearStall();
         }
+        // A restored source keeps its history, so the watch shows nothing of its jump until the next write.
+        SourceClient.Heard heard = known.source().heard();
+        long next = here.revision() + 1;
+        if (heard != null && wasSkipped(next, heard.head().revision(), known.record())) {
+            replication.stop();
+            copyAfterJump(next);
+        }
         if (clock.nanoTime() - compactedNanos >= COMPACTION_NANOS) {
             compactedNanos = clock.nanoTime();
             compactLike(known);
@@ -210,9 +217,8 @@ public final class SourceFollower implements AutoCloseable {
                     "revision {} is too large for one command, so this site copies the source's keys",
                     large.revision());
             copyNext = true;
-        } else if (why instanceof End.OutOfOrder gap && wasSkipped(gap.expected(), known.record())) {
-            LOG.info("the source has skipped revision {}, so this site copies its keys", gap.expected());
-            copyNext = true;
+        } else if (why instanceof End.OutOfOrder gap && wasSkipped(gap.expected(), gap.found(), known.record())) {
+            copyAfterJump(gap.expected());
         } else if (why instanceof End.OutOfOrder gap) {
             // A gap in the revisions can also mean that the source compacted its history while the watch was reading
             // it.
@@ -236,8 +242,15 @@ public final class SourceFollower implements AutoCloseable {
         }
     }
 
-    private static boolean wasSkipped(long revision, SiteRecord record) {
+    private void copyAfterJump(long skipped) {
+        LOG.info("the source has skipped revision {}, so this site copies its keys", skipped);
+        copyNext = true;
+    }
+
+    /** Whether the source has skipped this revision on its way to the one that it has reached. */
+    private static boolean wasSkipped(long revision, long reached, SiteRecord record) {
         return record.getTimelinesList().stream()
+                .filter(timeline -> timeline.getFirstRevision() - 1 <= reached)
                 .anyMatch(
                         timeline -> timeline.getParentRevision() < revision && revision < timeline.getFirstRevision());
     }

@@ -99,7 +99,10 @@ final class Applier {
         try {
             CommandBatch batch = LogEntryDecoder.decode(entry);
             state.raiseLevel(batch.getFeatureLevel());
-            state.beginEntry(batch.getTimeMillis());
+            if (state.beginEntry(batch.getTimeMillis())) {
+                hasUnpublished = true;
+                publish(); // apart from any change, so that all watchers are checked against the gap
+            }
             if (state.database().waitsForDisk()) {
                 dependencies.prefetcher().read(state.database(), PrefetchKeys.of(batch.getCommandsList()));
             }

@@ -116,8 +116,21 @@ final class CommandExecutor {
         }
     }
 
-    void beginEntry(long millis) {
+    /**
+     * The first entry of a restored cluster makes its revision jump. That needs no command, which a write or the expiry
+     * of a lease could overtake.
+     *
+     * @param millis the leader's time in the log entry whose commands follow
+     * @return whether the revision has jumped
+     */
+    boolean beginEntry(long millis) {
         entryMillis = millis;
+        if (!SiteRestoreRules.awaitsJump(sites.record())) {
+            return false;
+        }
+        writer.skipKeepingHistory(sites.jump(millis) - revision());
+        batch.commitCommand();
+        return true;
     }
 
     /**

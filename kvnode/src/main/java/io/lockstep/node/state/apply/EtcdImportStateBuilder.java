@@ -146,7 +146,7 @@ public final class EtcdImportStateBuilder implements AutoCloseable {
 
     public Result finish() {
         RevisionBounds revisions = Objects.requireNonNull(writer).revisions();
-        int format = StateFormatVersion.of(FeatureLevel.FIRST);
+        int format = StateFormatVersion.of(FeatureLevel.GAPS); // so that a recovery keeps the history
         StateMetadataRows.putIdentity(
                 batch,
                 new StateMetadataRows.Identity(format, dependencies.config().clusterId()));

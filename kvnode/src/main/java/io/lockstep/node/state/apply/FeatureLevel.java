@@ -33,11 +33,14 @@ public final class FeatureLevel {
     /** The level from which a member can change its peer address, and have several. */
     public static final int MOVES = 6;
 
+    /** The level from which a restored or recovered cluster skips revisions without compacting its history. */
+    public static final int GAPS = 7;
+
     /**
      * The highest level that this software can execute. It is raised once per release, with the first command that
      * needs it.
      */
-    public static final int SUPPORTED = 6;
+    public static final int SUPPORTED = 7;
 
     private FeatureLevel() {}
 

@@ -103,9 +103,9 @@ final class OpenStateDatabase {
         }
     }
 
-    /** @param millis the leader's time in the log entry whose commands follow */
-    void beginEntry(long millis) {
-        executor.beginEntry(millis);
+    /** See {@link CommandExecutor#beginEntry}. */
+    boolean beginEntry(long millis) {
+        return executor.beginEntry(millis);
     }
 
     CommandExecutor.Outcome execute(Command command, long term, boolean wantsAnswer) {

@@ -94,6 +94,12 @@ final class SiteCommands {
         return put(next);
     }
 
+    /** Records the jump of a restored cluster, and returns the revision at which it continues. */
+    long jump(long leaderMillis) {
+        put(new SiteRestoreRules(record, clusterId, changes.revision()).jumped(leaderMillis));
+        return record.getTimelines(record.getTimelinesCount() - 1).getFirstRevision() - 1;
+    }
+
     /** Whether this site writes its own revisions, and has no term id for this term yet. */
     boolean needsTermId(long term) {
         return record.getMarkedTerm() != term && record.getRole() == Role.LEADS;

@@ -5,6 +5,7 @@ import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides which site record and which revision a state gets when it is restored from a backup, or when one member is
@@ -27,6 +28,36 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
 
     /** A clock beyond this time, the year 2112, is wrong, and must not use up the revisions below 2^53. */
     private static final long MAX_MICROS = 1L << 52;
+
+    /** A backup knows nothing of later promotions, so a restore starts above those of this many further epochs. */
+    private static final long UNKNOWN_EPOCHS = 10;
+
+    /** The start time of a restore's timeline until the first leader has made the jump. */
+    private static final long AWAITS_JUMP = -1;
+
+    /**
+     * Returns the revision at which a cluster continues that is restored from a backup of this site.
+     *
+     * <p>As after a promotion, this is the time in microseconds plus an offset, so a later restore starts above all
+     * that an earlier one has written. If earlier jumps have put the site further ahead of the clock, it keeps that
+     * offset.
+     *
+     * @param seen the newest revision that the original cluster is known to have used
+     */
+    public static long startOfRestore(SiteRecord site, long seen, long nowMillis) {
+        long offset = site.getTimelinesList().stream()
+                .filter(timeline -> timeline.getStartedMillis() > 0)
+                .mapToLong(timeline -> timeline.getFirstRevision() - micros(timeline.getStartedMillis()))
+                .reduce((site.getEpoch() + UNKNOWN_EPOCHS) * REVISIONS_PER_EPOCH, Math::max);
+        long byClock = micros(nowMillis) + offset;
+        return byClock > seen && byClock <= MAX_MICROS
+                ? byClock
+                : startAbove(seen, REVISIONS_PER_EPOCH, 0, micros(nowMillis));
+    }
+
+    private static long micros(long millis) {
+        return TimeUnit.MILLISECONDS.toMicros(millis);
+    }
 
     /**
      * Returns how many revisions a forced new cluster skips, because clients may have seen revisions that it lacks. As
@@ -66,11 +97,40 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
      * same record, so the new timeline has no id yet.
      */
     public SiteRecord restored(long skippedRevisions) {
+        return now.getTimelinesCount() == 0 ? SiteRecord.getDefaultInstance() : branched(skippedRevisions, 0);
+    }
+
+    /**
+     * Like {@link #restored}, but leaves the jump to the first leader, because the members are restored separately and
+     * can't agree on a time.
+     *
+     * @param usedRevisions how many revisions the original cluster is known to have used after the backup
+     */
+    SiteRecord awaitingJump(long usedRevisions) {
+        return branched(usedRevisions, AWAITS_JUMP);
+    }
+
+    static boolean awaitsJump(SiteRecord site) {
+        int count = site.getTimelinesCount();
+        return count > 0 && site.getTimelines(count - 1).getStartedMillis() == AWAITS_JUMP && site.getRole() == Role.LEADS;
+    }
+
+    /** Returns the record after the jump that it {@linkplain #awaitsJump awaits}. */
+    SiteRecord jumped(long leaderMillis) {
+        int last = now.getTimelinesCount() - 1;
+        Timeline timeline = now.getTimelines(last);
+        long start = startOfRestore(now, timeline.getFirstRevision() - 1, leaderMillis);
+        return now.toBuilder()
+                .setTimelines(
+                        last,
+                        timeline.toBuilder().setFirstRevision(start + 1).setStartedMillis(Math.max(0, leaderMillis)))
+                .build();
+    }
+
+    /** Returns a record with a new timeline, even if this site has none. A gap needs one to explain it to standbys. */
+    SiteRecord branched(long skippedRevisions, long startedMillis) {
         List<Timeline> timelines = now.getTimelinesList();
-        if (timelines.isEmpty()) {
-            return SiteRecord.getDefaultInstance();
-        }
-        long epoch = timelines.get(timelines.size() - 1).getEpoch();
+        long epoch = timelines.isEmpty() ? 0 : timelines.get(timelines.size() - 1).getEpoch();
         return SiteRecord.newBuilder()
                 .setEpoch(epoch)
                 .addAllMarks(now.getMarksList())
@@ -78,6 +138,7 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
                 .addTimelines(Timeline.newBuilder()
                         .setCause(Timeline.Cause.RESTORE)
                         .setEpoch(epoch)
+                        .setStartedMillis(startedMillis)
                         .setParentRevision(revision)
                         .setFirstRevision(revision + skippedRevisions + 1))
                 .build();

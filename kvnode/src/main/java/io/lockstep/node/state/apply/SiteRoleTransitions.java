@@ -233,11 +233,10 @@ public final class SiteRoleTransitions {
         SiteRecord.Builder next = now.toBuilder();
         int count = now.getTimelinesCount();
         if (TimelineLists.awaitsId(now.getTimelinesList())) {
+            Timeline restored = now.getTimelines(count - 1);
+            long startedMillis = (restored.getStartedMillis() > 0 ? restored : timeline).getStartedMillis();
             return next.setTimelines(
-                    count - 1,
-                    now.getTimelines(count - 1).toBuilder()
-                            .setId(timeline.getId())
-                            .setStartedMillis(timeline.getStartedMillis()));
+                    count - 1, restored.toBuilder().setId(timeline.getId()).setStartedMillis(startedMillis));
         }
         if (count > 0 || now.getRole() != Role.LEADS) {
             return next;

@@ -65,17 +65,15 @@ final class StateMetadataRows {
     }
 
     static void putPosition(ApplyBatch batch, AppliedPosition position, RevisionBounds revisions) {
-        batch.put(
-                ColumnFamily.META,
-                POSITION_ROW,
-                ByteBuffer.allocate(5 * Long.BYTES + Integer.BYTES)
+        ByteBuffer row = ByteBuffer.allocate((5 + 2 * revisions.gaps().size()) * Long.BYTES + Integer.BYTES)
                         .putLong(position.index())
                         .putLong(position.term())
                         .putLong(position.partialIndex())
                         .putInt(position.partialCommands())
                         .putLong(revisions.current())
-                        .putLong(revisions.compact())
-                        .array());
+                        .putLong(revisions.compact());
+        revisions.gaps().forEach(gap -> row.putLong(gap.after()).putLong(gap.to()));
+        batch.put(ColumnFamily.META, POSITION_ROW, row.array());
     }
 
     record Position(AppliedPosition applied, RevisionBounds revisions) {}
@@ -88,7 +86,13 @@ final class StateMetadataRows {
         ByteBuffer in = ByteBuffer.wrap(value);
         AppliedPosition applied = new AppliedPosition(in.getLong(), in.getLong(), in.getLong(), in.getInt());
         boolean copying = site(reader).getCopiedRevision() != 0;
-        return new Position(applied, new RevisionBounds(in.getLong(), in.getLong(), copying));
+        long current = in.getLong();
+        long compact = in.getLong();
+        List<RevisionBounds.Gap> gaps = new ArrayList<>();
+        while (in.hasRemaining()) {
+            gaps.add(new RevisionBounds.Gap(in.getLong(), in.getLong()));
+        }
+        return new Position(applied, new RevisionBounds(current, compact, copying, gaps));
     }
 
     static void putMember(ApplyBatch batch, MemberRecord member) {

@@ -31,6 +31,8 @@ public final class StateRestorer {
     /** The first state format that supports following another site. */
     private static final int SITES_FORMAT = StateFormatVersion.of(2);
 
+    private static final int GAPS_FORMAT = StateFormatVersion.of(FeatureLevel.GAPS);
+
     /** The reason why a state starts again with an empty log. */
     public enum Cause {
         /** A new cluster is restored from a backup. */
@@ -44,19 +46,28 @@ public final class StateRestorer {
         MOVED
     }
 
+    /** How the new cluster skips the revisions that clients may have seen, and that its state lacks. */
+    public enum Jump {
+        /** It skips the given number, if any, and compacts its history. */
+        COMPACTS,
+        /** It skips the given number, and keeps its history if the state's feature level allows that. */
+        KEEPS_HISTORY,
+        /** Its first leader skips more than the given number, by its clock. The history is kept. */
+        BY_LEADER
+    }
+
     /**
      * The changes that turn the old state into the initial state of the new cluster.
      *
      * @param bumpRevisions how many revisions to skip, so that no revision that a client saw after the backup is used
      *     again
-     * @param markCompacted whether watches from before the restore are notified that they missed changes
      * @param source the client URLs of the cluster that the new one follows; empty if the new cluster leads
      */
     public record Changes(
             long clusterId,
             List<MemberRecord> founders,
             long bumpRevisions,
-            boolean markCompacted,
+            Jump jump,
             List<String> source,
             Cause cause) {
         public Changes {
@@ -65,23 +76,18 @@ public final class StateRestorer {
         }
 
         /** The changes of a restore. */
-        public Changes(
-                long clusterId,
-                List<MemberRecord> founders,
-                long bumpRevisions,
-                boolean markCompacted,
-                List<String> source) {
-            this(clusterId, founders, bumpRevisions, markCompacted, source, Cause.RESTORED);
+        public Changes(long clusterId, List<MemberRecord> founders, long bumpRevisions, Jump jump, List<String> source) {
+            this(clusterId, founders, bumpRevisions, jump, source, Cause.RESTORED);
         }
 
         /** The changes for a member that continues its cluster alone. */
         public static Changes alone(long clusterId, MemberRecord member, Cause cause) {
-            return new Changes(clusterId, List.of(member), 0, false, List.of(), cause);
+            return new Changes(clusterId, List.of(member), 0, Jump.COMPACTS, List.of(), cause);
         }
 
         /** Returns these changes, with revisions skipped and the history before them marked as compacted. */
         public Changes skipping(long revisions) {
-            return new Changes(clusterId, founders, revisions, revisions > 0, source, cause);
+            return new Changes(clusterId, founders, revisions, Jump.COMPACTS, source, cause);
         }
     }
 
@@ -136,8 +142,11 @@ public final class StateRestorer {
                 new SiteRestoreRules(StateMetadataRows.site(database), found.clusterId(), before.current());
         boolean isForced = changes.cause() == Cause.FORCED;
         long skipped = isForced && !SiteRestoreRules.maySkip(site.now()) ? 0 : changes.bumpRevisions();
-        StateMetadataRows.putSite(batch, site(site, skipped, changes));
-        int format = changes.source().isEmpty() ? found.format() : Math.max(found.format(), SITES_FORMAT);
+        // A recovery does not raise the level, since its other members may run an older release.
+        boolean leavesGap = changes.jump() == Jump.KEEPS_HISTORY && skipped > 0 && found.format() >= GAPS_FORMAT;
+        StateMetadataRows.putSite(batch, site(site, skipped, changes, leavesGap));
+        int needed = changes.jump() == Jump.BY_LEADER ? GAPS_FORMAT : changes.source().isEmpty() ? 0 : SITES_FORMAT;
+        int format = Math.max(found.format(), needed);
         StateMetadataRows.putIdentity(batch, new StateMetadataRows.Identity(format, changes.clusterId()));
         replaceMembers(database, batch, changes);
         if (changes.cause() != Cause.MOVED) {
@@ -152,10 +161,13 @@ public final class StateRestorer {
         if (changes.cause() == Cause.RESTORED || (changes.clusterId() != found.clusterId() && !isStandby)) {
             RestoredLinkDisabler.cut(batch);
         }
-        long current = before.current() + skipped;
-        boolean isCompacted = changes.markCompacted() && (!isForced || skipped > 0);
-        StateMetadataRows.putPosition(
-                batch, AppliedPosition.NOTHING, new RevisionBounds(current, isCompacted ? current : before.compact()));
+        RevisionBounds after = before;
+        if (leavesGap) {
+            after = before.skipping(skipped);
+        } else if (skipped > 0 && changes.jump() != Jump.BY_LEADER) {
+            after = new RevisionBounds(before.current() + skipped, before.current() + skipped);
+        }
+        StateMetadataRows.putPosition(batch, AppliedPosition.NOTHING, after);
         batch.write();
         database.flush();
         return format;
@@ -204,7 +216,13 @@ public final class StateRestorer {
     }
 
     /** Returns the new cluster's site record, which says whether it leads or follows. */
-    private static SiteRecord site(SiteRestoreRules rules, long skipped, Changes changes) {
+    private static SiteRecord site(SiteRestoreRules rules, long skipped, Changes changes, boolean leavesGap) {
+        if (changes.jump() == Jump.BY_LEADER) {
+            return rules.awaitingJump(skipped);
+        }
+        if (leavesGap && rules.now().getTimelinesCount() == 0) {
+            return rules.branched(skipped, 0);
+        }
         return switch (changes.cause()) {
             case MOVED -> rules.now();
             case FORCED -> rules.forced(skipped);

@@ -1,6 +1,7 @@
 package io.lockstep.node.state.mvcc;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 
 /** The changes of all keys since the compact revision. */
 public interface ChangeHistory {
@@ -31,6 +32,11 @@ public interface ChangeHistory {
      */
     default long oldestWatchable() {
         return compactRevision();
+    }
+
+    /** Returns the revisions that restores have skipped, oldest first. {@link #changes} passes over them. */
+    default List<RevisionBounds.Gap> gaps() {
+        return List.of();
     }
 
     /**

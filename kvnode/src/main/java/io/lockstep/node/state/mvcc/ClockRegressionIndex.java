@@ -67,7 +67,7 @@ public final class ClockRegressionIndex {
     Regressions regressions(RowReader reader, RevisionBounds revisions, Runnable mayContinue) {
         long end = Math.min(openedAt, revisions.current());
         for (long from = scannedTo(revisions.compact()); from < end; ) {
-            long to = Math.min(end, from + STEP_REVISIONS);
+            long to = Math.min(end, revisions.next(from + STEP_REVISIONS - 1));
             scan(reader, from, to);
             from = scannedTo(to);
             if (from < end) {

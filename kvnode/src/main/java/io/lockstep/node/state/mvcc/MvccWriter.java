@@ -76,7 +76,7 @@ public final class MvccWriter {
      * the newest.
      */
     public RevisionBounds revisionsWithin() {
-        return hasChanged() ? new RevisionBounds(nextRevision(), revisions.compact()) : revisions;
+        return hasChanged() ? new RevisionBounds(nextRevision(), revisions.compact(), false, revisions.gaps()) : revisions;
     }
 
     private boolean hasChanged() {
@@ -335,13 +335,13 @@ public final class MvccWriter {
 
     /** Compacts history before the revision. Readers lose access at once; {@link Compactor} deletes the rows later. */
     public void compact(long revision) {
-        if (revision <= revisions.compact()) {
+        if (revision == revisions.compact() || revisions.isCompacted(revision)) {
             throw new KvException.Rejected(KvError.COMPACTED);
         }
         if (revision > revisions.current()) {
             throw new KvException.Rejected(KvError.FUTURE_REVISION);
         }
-        revisions = new RevisionBounds(revisions.current(), revision, revisions.copying());
+        revisions = new RevisionBounds(revisions.current(), revision, revisions.copying(), revisions.gaps());
     }
 
     /**
@@ -351,6 +351,11 @@ public final class MvccWriter {
     public void skip(long skipped) {
         long current = revisions.current() + skipped;
         revisions = new RevisionBounds(current, current);
+    }
+
+    /** Like {@link #skip}, but only the skipped revisions count as compacted. */
+    public void skipKeepingHistory(long skipped) {
+        revisions = revisions.skipping(skipped);
     }
 
     /** Commits the changes of the current command to the batch, so that the next command sees them. */

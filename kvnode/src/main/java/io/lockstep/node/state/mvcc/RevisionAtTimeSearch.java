@@ -32,21 +32,24 @@ final class RevisionAtTimeSearch {
         TimeToLogPosition search = new TimeToLogPosition(request.getTimeMillis(), request.getNowMillis());
         long oldest = Math.max(EMPTY_STORE, revisions.compact());
         long first = Math.min(Math.max(oldest, regressions.unlistedTo()), revisions.current()) + 1;
-        LongStream.range(oldest, first).forEach(revision -> search.see(revision, millisOf(revision)));
+        long listed = first;
+        LongStream.iterate(oldest, revision -> revision < listed, revisions::next)
+                .forEach(revision -> search.see(revision, millisOf(revision)));
         for (long next : intervalStarts(regressions).subSet(first, false, revisions.current() + 1, true)) {
-            search.seeRising(first, next - 1, this::millisOf);
+            search.seeRising(revisions.next(first - 1), next - 1, this::millisOf);
             first = next;
         }
         return response(search.result());
     }
 
     /**
-     * The list of regressions covers only stamps, and not the start times of timelines, so those start intervals too.
-     * The last start is the end of the history.
+     * The list of regressions covers only stamps, and not the start times of timelines, so those start intervals too,
+     * and so do gaps. The last start is the end of the history.
      */
     private NavigableSet<Long> intervalStarts(ClockRegressionIndex.Regressions regressions) {
         NavigableSet<Long> starts = new TreeSet<>(regressions.revisions());
         timelines.forEach(timeline -> starts.add(timeline.getFirstRevision()));
+        revisions.gaps().forEach(gap -> starts.addAll(List.of(gap.after() + 1, gap.to() + 1)));
         starts.add(revisions.current() + 1);
         return starts;
     }
@@ -66,7 +69,7 @@ final class RevisionAtTimeSearch {
                 .filter(timeline ->
                         revision == revisions.current() || ClockRegressionIndex.millisOf(reader, revision + 1) != 0)
                 .mapToLong(Timeline::getStartedMillis)
-                .filter(millis -> millis != 0)
+                .filter(millis -> millis > 0)
                 .min()
                 .orElse(0);
     }

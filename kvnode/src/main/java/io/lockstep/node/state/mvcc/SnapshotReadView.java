@@ -289,6 +289,11 @@ public final class SnapshotReadView implements ReadView {
     }
 
     @Override
+    public List<RevisionBounds.Gap> gaps() {
+        return revisions.gaps();
+    }
+
+    @Override
     public ChangeChunk changes(long from, ChangeChunk.Limit limit, ChangeFilter filter) {
         return use(() -> new WatchHistoryReader(snapshot, revisions).read(from, limit, filter));
     }

@@ -86,6 +86,6 @@ public final class StandbyCopyWriter {
 
     private void setCopying(boolean copying) {
         RevisionBounds now = writer.revisions();
-        writer.setRevisions(new RevisionBounds(now.current(), now.compact(), copying));
+        writer.setRevisions(new RevisionBounds(now.current(), now.compact(), copying, now.gaps()));
     }
 }

@@ -1,6 +1,8 @@
 package io.lockstep.node.datadir.restore;
 
+import static io.lockstep.fixtures.Requests.FIRST;
 import static io.lockstep.fixtures.Requests.putRequest;
+import static io.lockstep.node.datadir.restore.BackupRestorer.BY_CLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
+import io.grpc.stub.StreamObserver;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.KVGrpc.KVBlockingStub;
 import io.lockstep.api.MaintenanceGrpc;
@@ -16,6 +19,10 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchGrpc;
+import io.lockstep.api.WatchRequest;
+import io.lockstep.api.WatchResponse;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.ConfigException;
@@ -32,6 +39,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +76,39 @@ public class BackupRestorerTest {
                 .setKey(ByteString.copyFromUtf8(key))
                 .setRevision(revision)
                 .build());
+    }
+
+    /** Watches all keys. The result is the first response after the one that confirms the watch. */
+    private static Future<WatchResponse> watch(KvNode node, long from) {
+        CompletableFuture<WatchResponse> first = new CompletableFuture<>();
+        WatchGrpc.newStub(node.channel())
+                .watch(new StreamObserver<>() {
+                    @Override
+                    public void onNext(WatchResponse response) {
+                        if (!response.getCreated()) {
+                            first.complete(response);
+                        }
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        first.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                })
+                .onNext(WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.newBuilder()
+                                .setKey(FIRST)
+                                .setRangeEnd(FIRST)
+                                .setStartRevision(from))
+                        .build());
+        return first;
+    }
+
+    private static WatchResponse firstResponse(KvNode node, long from) throws Exception {
+        return watch(node, from).get(30, TimeUnit.SECONDS);
     }
 
     public static Path save(Channel channel, Path file) throws IOException {
@@ -127,22 +169,32 @@ public class BackupRestorerTest {
         long oldCluster = get(source, "a", 0).getHeader().getClusterId();
         Map<String, HostPort> peers = peers(3);
         for (String name : peers.keySet()) {
-            assertThat(restore(name, peers, 0).from(file).getRevision()).isEqualTo(5);
+            assertThat(restore(name, peers, BY_CLOCK).from(file).getRevision()).isEqualTo(5);
         }
 
         List<KvNode> restored = new ArrayList<>();
-        for (String name : peers.keySet()) {
-            restored.add(start(name, peers));
-        }
+        restored.add(start("r1", peers));
+        Future<WatchResponse> fromBeforeTheJump = watch(restored.get(0), 7);
+        restored.add(start("r2", peers));
+        restored.add(start("r3", peers));
         restored.forEach(this::started);
+        long written = put(restored.get(1), "d", "1").getHeader().getRevision();
 
+        assertThat(written).isGreaterThan(1_000_000_000_000L);
+        assertThat(fromBeforeTheJump.get(30, TimeUnit.SECONDS).getCompactRevision()).isEqualTo(written - 1);
         for (KvNode node : restored) {
             assertThat(get(node, "a", 0).getKvs(0).getValue().toStringUtf8()).isEqualTo("2");
             assertThat(get(node, "a", 2).getKvs(0).getValue().toStringUtf8()).isEqualTo("1");
-            assertThat(get(node, "a", 0).getHeader().getRevision()).isEqualTo(5);
+            assertThat(get(node, "a", 0).getHeader().getRevision()).isEqualTo(written);
             assertThat(get(node, "a", 0).getHeader().getClusterId()).isNotEqualTo(oldCluster);
+            assertThatThrownBy(() -> get(node, "a", 6)).hasMessageContaining("has been compacted");
+            assertThat(firstResponse(node, 5).getEventsList())
+                    .map(event -> event.getKv().getModRevision())
+                    .containsExactly(5L, written);
+            assertThat(firstResponse(node, 6).getEventsCount()).isOne();
+            assertThat(firstResponse(node, 7).getCompactRevision()).isEqualTo(written - 1);
+            assertThat(firstResponse(node, written - 1).getEventsCount()).isOne();
         }
-        assertThat(put(restored.get(1), "d", "1").getHeader().getRevision()).isEqualTo(6);
         assertThat(get(restored.get(2), "d", 0).getCount()).isEqualTo(1);
         assertThat(temp.resolve("source/backup")).isEmptyDirectory();
     }
@@ -229,23 +281,48 @@ public class BackupRestorerTest {
     }
 
     @Test
-    void markCompacted_withoutANumber_skipsAMillionMillion() throws Exception {
+    void sameFile_restoredTwice_reusesNoRevision() throws Exception {
         Path file = save(source().channel(), temp.resolve("backup.db"));
         Map<String, HostPort> peers = peers(1);
         String members = "--initial-cluster=r1=" + peers.get("r1").url();
+        long seen = 5;
 
-        assertThat(BackupCommands.run(
-                        "restore",
-                        file.toString(),
-                        "--name=r1",
-                        "--data-dir=" + temp.resolve("r1"),
-                        members,
-                        "--mark-compacted"))
-                .isZero();
+        for (String option : List.of("--mark-compacted=false", "--mark-compacted")) {
+            String directory = "--data-dir=" + temp.resolve("r1");
+            assertThat(BackupCommands.run("restore", file.toString(), "--name=r1", directory, members, option))
+                    .isZero();
+            try (KvNode restored = started(start("r1", peers))) {
+                long written = put(restored, "a", "3").getHeader().getRevision();
+                assertThat(written).isGreaterThan(seen + 1_000);
+                assertThat(firstResponse(restored, seen + 2).getCompactRevision()).isEqualTo(written - 1);
+                seen = written;
+            }
+            Files.move(temp.resolve("r1"), temp.resolve(option));
+        }
+    }
 
-        KvNode restored = started(start("r1", peers));
-        assertThat(get(restored, "a", 0).getHeader().getRevision()).isEqualTo(1_000_000_000_005L);
-        assertThatThrownBy(() -> get(restored, "a", 5)).hasMessageContaining("compacted");
+    /** No event shows the jump, because the source is not written to. */
+    @Test
+    void standby_atTheRevisionOfTheBackup_followsItsRestoredSourceAcrossTheJump() throws Exception {
+        Path file = save(source().channel(), temp.resolve("backup.db"));
+        Map<String, HostPort> peers = peers(1);
+        restore("r1", peers, BY_CLOCK).from(file);
+        int port = TestPortAllocator.take();
+        KvNode source = started(KvNode.start(NodeConfig.embedded(temp.resolve("r1"))
+                .memberOf("r1", Map.of("r1", peers.get("r1").url()), "restored")
+                .clientUrls("http://127.0.0.1:" + port)
+                .build()));
+        await().atMost(TIMEOUT).until(() -> get(source, "a", 0).getHeader().getRevision() > 5);
+        Map<String, HostPort> own = Map.of("s", peers(1).get("r1"));
+        new BackupRestorer("s", temp.resolve("s"), own, "t", BY_CLOCK, false, false, List.of("127.0.0.1:" + port))
+                .from(file);
+
+        KvNode standby = started(start("s", own));
+
+        long start = get(source, "a", 0).getHeader().getRevision();
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> get(standby, "a", 0).getHeader().getRevision() == start);
+        put(source, "a", "3");
+        assertThat(get(standby, "a", 0).getKvs(0).getModRevision()).isEqualTo(start + 1);
     }
 
     @Test

@@ -106,7 +106,7 @@ class SiteRestoreRulesTest {
         StateRestorer.make(
                 directory,
                 database -> copy(temp.resolve("backup"), database),
-                new StateRestorer.Changes(StateHarness.CLUSTER, StateHarness.founders(), 0, false, source));
+                new StateRestorer.Changes(StateHarness.CLUSTER, StateHarness.founders(), 0, StateRestorer.Jump.COMPACTS, source));
         return new StateHarness(directory);
     }
 

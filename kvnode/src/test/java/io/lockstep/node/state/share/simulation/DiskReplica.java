@@ -116,7 +116,7 @@ final class DiskReplica implements ApplyListener, AutoCloseable {
             StateRestorer.make(
                     directory,
                     database -> copy(backup, database),
-                    new StateRestorer.Changes(clusterId, FOUNDERS, 0, false, List.of()));
+                    new StateRestorer.Changes(clusterId, FOUNDERS, 0, StateRestorer.Jump.COMPACTS, List.of()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
