@@ -110,7 +110,7 @@ final class ExportToEtcdTest {
                 assertThat(questions.apply(store)).as("%s", series).isEqualTo(answers);
             }
         }
-        try (StoreObserver store = new StoreObserver(endpoint(restored(exported(), "10.9." + imports++)))) {
+        try (StoreObserver store = new StoreObserver(endpoint(restored(exported(), "10.9." + imports++, "--bump-revision=0")))) {
             assertThat(questions.apply(store)).as("imported again").isEqualTo(answers);
         }
     }
@@ -250,19 +250,30 @@ final class ExportToEtcdTest {
     }
 
     @Test
-    void revisions_skippedByMarkCompacted_staySkipped() throws Exception {
+    void revisions_skippedByARestore_staySkipped() throws Exception {
         Machine first = member("10.0.0");
         first.done("put", "key/a", "old");
         first.done("snapshot", "save", "backup.db");
-        assertExportAnswersAlike(
-                restored(first.file("/backup.db"), "10.1.0", "--mark-compacted"), ExportToEtcdTest::aroundAJump);
+        Machine second = restored(first.file("/backup.db"), "10.1.0");
+        second.done("del", "absent"); // an entry, so the jump is made
+        long start;
+        try (StoreObserver store = new StoreObserver(endpoint(second))) {
+            start = store.revision();
+        }
+        export(second);
 
         // etcdutl counts from the last row, and not from the compact revision.
         for (Series series : BOTH) {
             try (RealEtcd etcd = RealEtcd.restore(exported(), series, "--bump-revision=1000", "--mark-compacted");
                     StoreObserver store = new StoreObserver(etcd.endpoint())) {
-                assertThat(store.revision()).isEqualTo(1_000_000_001_002L);
+                assertThat(store.revision()).isEqualTo(start + 1_000);
             }
+        }
+        // etcd knows no gaps, so it must refuse the skipped revisions together with the older ones.
+        try (RealEtcd etcd = RealEtcd.restore(exported(), BOTH.get(0));
+                StoreObserver store = new StoreObserver(etcd.endpoint())) {
+            assertThat(store.reads(start - 1).toString()).contains("compacted");
+            assertThat(store.reads(start).toString()).doesNotContain("compacted");
         }
     }
 

@@ -103,7 +103,7 @@ class StoredDataTest {
     void dataDirectory_afterACleanStop_opensWhole() throws IOException {
         try (KvNode node =
                 start(NodeConfig.embedded(sample("stopped")).clientUrls().build())) {
-            holdsWhatWasThereBefore(node.channel());
+            assertThat(holdsWhatWasThereBefore(node.channel())).isEqualTo(8);
             StatusResponse status =
                     MaintenanceGrpc.newBlockingStub(node.channel()).status(StatusRequest.getDefaultInstance());
             assertThat(status.getFeatureLevel())
@@ -134,7 +134,7 @@ class StoredDataTest {
             await().atMost(NamedNodes.TIMEOUT).until(() -> Files.notExists(directory.resolve("raft/log/CURRENT")));
         }
         try (KvNode node = start(NodeConfig.embedded(directory).clientUrls().build())) {
-            holdsWhatWasThereBefore(node.channel());
+            assertThat(holdsWhatWasThereBefore(node.channel())).isEqualTo(8);
         }
     }
 
@@ -163,7 +163,7 @@ class StoredDataTest {
     @Test
     void backup_isRestoredWhole() throws IOException {
         try (KvNode node = restore(sample("backup.db"), 7)) {
-            holdsWhatWasThereBefore(node.channel());
+            assertThat(holdsWhatWasThereBefore(node.channel())).isGreaterThan(1_000_000_000_000L);
         }
     }
 
@@ -171,7 +171,7 @@ class StoredDataTest {
     static KvNode restore(Path file, long revision) throws IOException {
         HostPort own = new HostPort("127.0.0.1", TestPortAllocator.take(), false);
         Path directory = file.resolveSibling("restored");
-        assertThat(new BackupRestorer("r1", directory, Map.of("r1", own), "restored", 0, false, false)
+        assertThat(new BackupRestorer("r1", directory, Map.of("r1", own), "restored", BackupRestorer.BY_CLOCK, false, false)
                         .from(file)
                         .getRevision())
                 .isEqualTo(revision);
@@ -187,7 +187,8 @@ class StoredDataTest {
         return node;
     }
 
-    private static void holdsWhatWasThereBefore(Channel channel) {
+    /** Returns the revision of the next write. */
+    private static long holdsWhatWasThereBefore(Channel channel) {
         assertThat(keys(channel, 0)).containsExactly("fruit=plum 2/4/3", "jobs/holder=ann 7/7/1");
         assertThat(keys(channel, 5)).containsExactly("fruit=plum 2/4/3", "gone=soon 5/5/1");
         assertThat(keys(channel, 3)).containsExactly("fruit=pear 2/3/2");
@@ -196,7 +197,7 @@ class StoredDataTest {
         holdsLeasesAndUsers(channel);
         var next = KVGrpc.newBlockingStub(channel)
                 .put(PutRequest.newBuilder().setKey(EVERYTHING).build());
-        assertThat(next.getHeader().getRevision()).isEqualTo(8);
+        return next.getHeader().getRevision();
     }
 
     private static void holdsLeasesAndUsers(Channel channel) {

@@ -122,6 +122,7 @@ class ImportTest {
             assertThat(kv.run(
                                     "snapshot",
                                     "restore",
+                                    "--bump-revision=0",
                                     directory.resolve("copy.db").toString(),
                                     "--data-dir",
                                     data.toString(),

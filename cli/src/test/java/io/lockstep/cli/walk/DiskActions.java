@@ -116,8 +116,7 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         WalkMachine.Backup backup = at.backup;
         List<WalkMachine> members = world.setup.isCluster() ? world.places : List.of(at);
         members.forEach(world::destroyDisk);
-        // backups.md: "choose N higher than the number of revisions made since the backup", and "To restore the same
-        // file a second time, choose another token".
+        // A walk takes only seconds, so a forced start may have put the revisions ahead of the default jump's clock.
         long bump = BUMP + Math.max(0, world.ledger.highestRevision() - backup.revision());
         String options = " --bump-revision " + bump + " --mark-compacted";
         restore(members, backup, options);

@@ -127,7 +127,7 @@ class StoredByEtcdTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("\"kv recover --data-dir " + killed + "\"");
 
-        assertThat(kvSnapshot("restore", killed.toString(), "--data-dir", own.toString()))
+        assertThat(kvSnapshot("restore", killed.toString(), "--data-dir", own.toString(), "--bump-revision=0"))
                 .endsWith("exit 0");
 
         assertThatThrownBy(() -> NodeConfig.embedded(killed).build()).hasMessageContaining("is restored in " + own);
