@@ -39,11 +39,13 @@ import org.jspecify.annotations.Nullable;
  * Lists every change that a site made after a revision, by reading the site's history. For compacted revisions it
  * compares the keys of both sites instead, which reveals only the last change of each key.
  *
- * <p>Every revision after the compact revision has at least one change. So the list is complete exactly if every
- * revision up to the newest has arrived. A gap is reported as a failure.
+ * <p>Every revision after the compact revision has at least one change, unless a restore has skipped it. So the list is
+ * complete exactly if every other revision up to the newest has arrived. A missing one is reported as a failure.
  */
 final class LostChangesExporter {
     private static final Duration SILENCE = Duration.ofSeconds(60);
+    /** After this silence, the history may end in skipped revisions. */
+    private static final Duration PAUSE = Duration.ofMillis(200);
     /** The revision of an empty store. It has no change. */
     private static final long EMPTY = 1;
 
@@ -127,10 +129,15 @@ final class LostChangesExporter {
         // The watch starts one revision early: the changes at the compact revision have no previous values.
         for (long from = after; listed < newest; from = listed + 1) {
             long compacted = watch(from, newest);
-            if (compacted > 0
-                    && (compacted > listed + 2
-                            || !PagedKeyReader.isReadable(
-                                    site, PagedKeyReader.at(listed, KeyRange.single(PagedKeyReader.ZERO))))) {
+            if (isNextSkipped(newest)) {
+                long end = watch(listed + 2, newest); // a watch that starts among skipped revisions names their end
+                if (end <= listed || !isReadable(listed, newest)) {
+                    throw compactedMeanwhile();
+                }
+                listed = end;
+                continue;
+            }
+            if (compacted > 0 && (compacted > listed + 2 || !isReadable(listed, newest))) {
                 if (listed > after) {
                     throw compactedMeanwhile();
                 }
@@ -144,15 +151,34 @@ final class LostChangesExporter {
         return 0;
     }
 
-    /** Lists what a watch delivers. Returns the compact revision with which it has ended early, or 0. */
+    /** The revisions that a restore has skipped count as compacted, although the revision before them does not. */
+    private boolean isNextSkipped(long newest) {
+        return listed < newest && !isReadable(listed + 1, newest) && isReadable(listed, newest);
+    }
+
+    private boolean isReadable(long revision, long newest) {
+        return PagedKeyReader.isReadable(
+                site, PagedKeyReader.at(revision, KeyRange.single(PagedKeyReader.ZERO)).setMinRevision(newest));
+    }
+
+    /**
+     * Lists what a watch delivers, up to any skipped revisions. Returns the compact revision with which it has ended
+     * early, or 0.
+     */
     private long watch(long from, long newest) {
         try (HistoryWatch history = new HistoryWatch(site, from)) {
             while (listed < newest) {
-                WatchResponse answer = history.next(SILENCE);
+                Optional<WatchResponse> prompt = history.poll(PAUSE);
+                if (prompt.isEmpty() && from <= listed + 1 && isNextSkipped(newest)) {
+                    break;
+                }
+                WatchResponse answer = prompt.orElseGet(() -> history.next(SILENCE));
                 if (answer.getCompactRevision() > 0) {
                     return answer.getCompactRevision();
                 }
-                list(answer.getEventsList(), newest);
+                if (!list(answer.getEventsList(), newest)) {
+                    break;
+                }
             }
         }
         return 0;
@@ -183,11 +209,15 @@ final class LostChangesExporter {
                         .build();
     }
 
-    private void list(List<Event> events, long newest) {
+    /** Returns false if it has stopped at skipped revisions. */
+    private boolean list(List<Event> events, long newest) {
         TreeMap<Long, List<Event>> revisions = events.stream()
                 .collect(Collectors.groupingBy(
                         event -> event.getKv().getModRevision(), TreeMap::new, Collectors.toList()));
         for (List<Event> changes : revisions.subMap(listed, false, newest, true).values()) {
+            if (changes.get(0).getKv().getModRevision() > listed + 1 && isNextSkipped(newest)) {
+                return false;
+            }
             listed++;
             if (changes.get(0).getKv().getModRevision() != listed
                     || changes.stream().anyMatch(LostChangesExporter::lacksPrevious)) {
@@ -196,6 +226,7 @@ final class LostChangesExporter {
             Revision revision = describe(listed, changes.stream());
             changes.forEach(event -> print(LostChange.of(revision, event)));
         }
+        return true;
     }
 
     private static boolean lacksPrevious(Event event) {
