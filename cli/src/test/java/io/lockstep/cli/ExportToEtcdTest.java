@@ -110,7 +110,8 @@ final class ExportToEtcdTest {
                 assertThat(questions.apply(store)).as("%s", series).isEqualTo(answers);
             }
         }
-        try (StoreObserver store = new StoreObserver(endpoint(restored(exported(), "10.9." + imports++, "--bump-revision=0")))) {
+        try (StoreObserver store =
+                new StoreObserver(endpoint(restored(exported(), "10.9." + imports++, "--bump-revision=0")))) {
             assertThat(questions.apply(store)).as("imported again").isEqualTo(answers);
         }
     }

@@ -50,7 +50,14 @@ public record Restore(
     /** Restores the file, and returns the description of the backup. Blocks. */
     public BackupManifest from(Path file) throws IOException {
         return new BackupRestorer(
-                        name, directory, cluster, clusterToken, bumpRevisions == 0 ? BackupRestorer.BY_CLOCK : bumpRevisions, markCompacted, skipDigest, urls(source))
+                        name,
+                        directory,
+                        cluster,
+                        clusterToken,
+                        bumpRevisions == 0 ? BackupRestorer.BY_CLOCK : bumpRevisions,
+                        markCompacted,
+                        skipDigest,
+                        urls(source))
                 .from(file);
     }
 }

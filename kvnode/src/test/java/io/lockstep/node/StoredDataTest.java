@@ -171,7 +171,8 @@ class StoredDataTest {
     static KvNode restore(Path file, long revision) throws IOException {
         HostPort own = new HostPort("127.0.0.1", TestPortAllocator.take(), false);
         Path directory = file.resolveSibling("restored");
-        assertThat(new BackupRestorer("r1", directory, Map.of("r1", own), "restored", BackupRestorer.BY_CLOCK, false, false)
+        assertThat(new BackupRestorer(
+                                "r1", directory, Map.of("r1", own), "restored", BackupRestorer.BY_CLOCK, false, false)
                         .from(file)
                         .getRevision())
                 .isEqualTo(revision);

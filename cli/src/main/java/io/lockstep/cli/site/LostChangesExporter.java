@@ -158,7 +158,9 @@ final class LostChangesExporter {
 
     private boolean isReadable(long revision, long newest) {
         return PagedKeyReader.isReadable(
-                site, PagedKeyReader.at(revision, KeyRange.single(PagedKeyReader.ZERO)).setMinRevision(newest));
+                site,
+                PagedKeyReader.at(revision, KeyRange.single(PagedKeyReader.ZERO))
+                        .setMinRevision(newest));
     }
 
     /**

@@ -423,7 +423,8 @@ final class ArchiveTest {
         }
 
         HostPort peer = new HostPort("127.0.0.1", TestPortAllocator.take(), false);
-        new BackupRestorer("n", temp.resolve("b"), Map.of("n", peer), "t", BackupRestorer.BY_CLOCK, false, false).from(backup);
+        new BackupRestorer("n", temp.resolve("b"), Map.of("n", peer), "t", BackupRestorer.BY_CLOCK, false, false)
+                .from(backup);
         KvNode restored = KvNode.start(NodeConfig.embedded(temp.resolve("b"))
                 .memberOf("n", Map.of("n", peer.url()), "t")
                 .build());

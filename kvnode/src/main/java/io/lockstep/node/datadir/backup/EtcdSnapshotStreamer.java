@@ -111,7 +111,8 @@ public final class EtcdSnapshotStreamer implements BackupPieces {
             return new RevisionBounds(current, current);
         }
         if (!stored.gaps().isEmpty()) { // etcd can't mark only a gap as compacted
-            return new RevisionBounds(current, stored.gaps().get(stored.gaps().size() - 1).to());
+            return new RevisionBounds(
+                    current, stored.gaps().get(stored.gaps().size() - 1).to());
         }
         return versions.lacksChangesOf(stored.compact())
                 ? new RevisionBounds(current, Math.min(current, stored.compact() + 1))

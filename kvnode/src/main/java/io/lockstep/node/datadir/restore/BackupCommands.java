@@ -218,7 +218,8 @@ public class BackupCommands {
         @Option(
                 names = "--bump-revision",
                 paramLabel = "N",
-                description = "Skip exactly this many revisions. By default, the new cluster skips all that clients can have seen since the backup.")
+                description =
+                        "Skip exactly this many revisions. By default, the new cluster skips all that clients can have seen since the backup.")
         private long bump = BackupRestorer.BY_CLOCK;
 
         @Option(
@@ -264,10 +265,9 @@ public class BackupCommands {
                         Objects.requireNonNull(parent).listener(),
                         flags.value(Settings.QUOTA_BACKEND_BYTES));
                 long revision = manifest.getRevision() + (restore.jumpsByClock() ? 0 : restore.skipped(manifest));
-                System.out.println(
-                        "restored revision " + revision + " with "
-                                + manifest.getKeys() + " keys for member " + name + " in " + target
-                                + (source.isEmpty() ? "" : ", to follow " + String.join(",", source)));
+                System.out.println("restored revision " + revision + " with "
+                        + manifest.getKeys() + " keys for member " + name + " in " + target
+                        + (source.isEmpty() ? "" : ", to follow " + String.join(",", source)));
                 return 0;
             } catch (UncheckedIOException | StorageException e) {
                 throw new IOException("the backup can't be restored into " + target, e);

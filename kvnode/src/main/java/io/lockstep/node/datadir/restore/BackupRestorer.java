@@ -51,9 +51,9 @@ public record BackupRestorer(
         cluster = Map.copyOf(cluster);
         source = List.copyOf(source);
         if (!source.isEmpty() && (bumpRevisions > 0 || markCompacted)) {
-            throw new ConfigException(
-                    "--follow and " + (bumpRevisions > 0 ? "--bump-revision" : "--mark-compacted") + " exclude each other: a standby must keep the same revisions"
-                            + " as the cluster that it follows");
+            throw new ConfigException("--follow and " + (bumpRevisions > 0 ? "--bump-revision" : "--mark-compacted")
+                    + " exclude each other: a standby must keep the same revisions"
+                    + " as the cluster that it follows");
         }
         if (bumpRevisions < 0 && bumpRevisions != BY_CLOCK) {
             throw new ConfigException("--bump-revision: \"" + bumpRevisions + "\" must be 0 or more");

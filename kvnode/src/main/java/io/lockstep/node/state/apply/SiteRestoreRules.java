@@ -112,7 +112,9 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
 
     static boolean awaitsJump(SiteRecord site) {
         int count = site.getTimelinesCount();
-        return count > 0 && site.getTimelines(count - 1).getStartedMillis() == AWAITS_JUMP && site.getRole() == Role.LEADS;
+        return count > 0
+                && site.getTimelines(count - 1).getStartedMillis() == AWAITS_JUMP
+                && site.getRole() == Role.LEADS;
     }
 
     /** Returns the record after the jump that it {@linkplain #awaitsJump awaits}. */
@@ -130,7 +132,8 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
     /** Returns a record with a new timeline, even if this site has none. A gap needs one to explain it to standbys. */
     SiteRecord branched(long skippedRevisions, long startedMillis) {
         List<Timeline> timelines = now.getTimelinesList();
-        long epoch = timelines.isEmpty() ? 0 : timelines.get(timelines.size() - 1).getEpoch();
+        long epoch =
+                timelines.isEmpty() ? 0 : timelines.get(timelines.size() - 1).getEpoch();
         return SiteRecord.newBuilder()
                 .setEpoch(epoch)
                 .addAllMarks(now.getMarksList())

@@ -66,12 +66,12 @@ final class StateMetadataRows {
 
     static void putPosition(ApplyBatch batch, AppliedPosition position, RevisionBounds revisions) {
         ByteBuffer row = ByteBuffer.allocate((5 + 2 * revisions.gaps().size()) * Long.BYTES + Integer.BYTES)
-                        .putLong(position.index())
-                        .putLong(position.term())
-                        .putLong(position.partialIndex())
-                        .putInt(position.partialCommands())
-                        .putLong(revisions.current())
-                        .putLong(revisions.compact());
+                .putLong(position.index())
+                .putLong(position.term())
+                .putLong(position.partialIndex())
+                .putInt(position.partialCommands())
+                .putLong(revisions.current())
+                .putLong(revisions.compact());
         revisions.gaps().forEach(gap -> row.putLong(gap.after()).putLong(gap.to()));
         batch.put(ColumnFamily.META, POSITION_ROW, row.array());
     }

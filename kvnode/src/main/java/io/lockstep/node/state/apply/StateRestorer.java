@@ -76,7 +76,8 @@ public final class StateRestorer {
         }
 
         /** The changes of a restore. */
-        public Changes(long clusterId, List<MemberRecord> founders, long bumpRevisions, Jump jump, List<String> source) {
+        public Changes(
+                long clusterId, List<MemberRecord> founders, long bumpRevisions, Jump jump, List<String> source) {
             this(clusterId, founders, bumpRevisions, jump, source, Cause.RESTORED);
         }
 
@@ -145,7 +146,9 @@ public final class StateRestorer {
         // A recovery does not raise the level, since its other members may run an older release.
         boolean leavesGap = changes.jump() == Jump.KEEPS_HISTORY && skipped > 0 && found.format() >= GAPS_FORMAT;
         StateMetadataRows.putSite(batch, site(site, skipped, changes, leavesGap));
-        int needed = changes.jump() == Jump.BY_LEADER ? GAPS_FORMAT : changes.source().isEmpty() ? 0 : SITES_FORMAT;
+        int needed = changes.jump() == Jump.BY_LEADER
+                ? GAPS_FORMAT
+                : changes.source().isEmpty() ? 0 : SITES_FORMAT;
         int format = Math.max(found.format(), needed);
         StateMetadataRows.putIdentity(batch, new StateMetadataRows.Identity(format, changes.clusterId()));
         replaceMembers(database, batch, changes);

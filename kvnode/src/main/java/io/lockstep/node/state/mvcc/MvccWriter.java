@@ -76,7 +76,9 @@ public final class MvccWriter {
      * the newest.
      */
     public RevisionBounds revisionsWithin() {
-        return hasChanged() ? new RevisionBounds(nextRevision(), revisions.compact(), false, revisions.gaps()) : revisions;
+        return hasChanged()
+                ? new RevisionBounds(nextRevision(), revisions.compact(), false, revisions.gaps())
+                : revisions;
     }
 
     private boolean hasChanged() {

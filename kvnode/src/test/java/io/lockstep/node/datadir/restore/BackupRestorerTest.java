@@ -181,7 +181,8 @@ public class BackupRestorerTest {
         long written = put(restored.get(1), "d", "1").getHeader().getRevision();
 
         assertThat(written).isGreaterThan(1_000_000_000_000L);
-        assertThat(fromBeforeTheJump.get(30, TimeUnit.SECONDS).getCompactRevision()).isEqualTo(written - 1);
+        assertThat(fromBeforeTheJump.get(30, TimeUnit.SECONDS).getCompactRevision())
+                .isEqualTo(written - 1);
         for (KvNode node : restored) {
             assertThat(get(node, "a", 0).getKvs(0).getValue().toStringUtf8()).isEqualTo("2");
             assertThat(get(node, "a", 2).getKvs(0).getValue().toStringUtf8()).isEqualTo("1");
@@ -294,7 +295,8 @@ public class BackupRestorerTest {
             try (KvNode restored = started(start("r1", peers))) {
                 long written = put(restored, "a", "3").getHeader().getRevision();
                 assertThat(written).isGreaterThan(seen + 1_000);
-                assertThat(firstResponse(restored, seen + 2).getCompactRevision()).isEqualTo(written - 1);
+                assertThat(firstResponse(restored, seen + 2).getCompactRevision())
+                        .isEqualTo(written - 1);
                 seen = written;
             }
             Files.move(temp.resolve("r1"), temp.resolve(option));
@@ -320,7 +322,9 @@ public class BackupRestorerTest {
         KvNode standby = started(start("s", own));
 
         long start = get(source, "a", 0).getHeader().getRevision();
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> get(standby, "a", 0).getHeader().getRevision() == start);
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> get(standby, "a", 0).getHeader().getRevision() == start);
         put(source, "a", "3");
         assertThat(get(standby, "a", 0).getKvs(0).getModRevision()).isEqualTo(start + 1);
     }

@@ -278,7 +278,12 @@ final class SharingState implements AutoCloseable {
     void restoreAsSpare(Path backup, String... source) throws IOException {
         restore(
                 backup,
-                new StateRestorer.Changes(StateHarness.CLUSTER, StateHarness.founders(), 0, StateRestorer.Jump.COMPACTS, List.of(source)));
+                new StateRestorer.Changes(
+                        StateHarness.CLUSTER,
+                        StateHarness.founders(),
+                        0,
+                        StateRestorer.Jump.COMPACTS,
+                        List.of(source)));
     }
 
     void restore(Path backup, StateRestorer.Changes changes) throws IOException {

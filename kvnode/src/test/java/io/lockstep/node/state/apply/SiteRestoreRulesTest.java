@@ -106,7 +106,8 @@ class SiteRestoreRulesTest {
         StateRestorer.make(
                 directory,
                 database -> copy(temp.resolve("backup"), database),
-                new StateRestorer.Changes(StateHarness.CLUSTER, StateHarness.founders(), 0, StateRestorer.Jump.COMPACTS, source));
+                new StateRestorer.Changes(
+                        StateHarness.CLUSTER, StateHarness.founders(), 0, StateRestorer.Jump.COMPACTS, source));
         return new StateHarness(directory);
     }
 
