@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -242,6 +243,35 @@ final class TwoSitesTest {
         within(heard.compacted);
         awaited().until(() -> toA.sync().siteStatus().role() == Role.SUPERSEDED);
         assertThat(put(both, 2)).isGreaterThan(1_000_000_000);
+    }
+
+    @Test
+    void drill_servesOnlyClientsThatListNoOtherSite() {
+        awaitAtB(put(both, 0));
+        String alias = b.endpoints().get(0).replace("127.0.0.1", "localhost");
+        List<String> bFirst = List.of(b.endpoints().get(0), a.endpoints().get(0));
+        try (KvClient near = client(bFirst);
+                KvClient restarted = client(bFirst);
+                KvClient ofTheDrill = client(List.of(b.endpoints().get(0), alias))) {
+            Heard atTheStandby = watch(near, 1);
+            awaited().until(() -> atTheStandby.values.equals(List.of(0)));
+
+            toB.sites().detach().join();
+            put(ofTheDrill, 7);
+            put(restarted, 1);
+
+            assertThat(toA.keys().get("n/1")).isPresent();
+            assertThat(toB.keys().get("n/7")).isPresent();
+            assertThat(near.keys().read("n/7", Consistency.stale()).count()).isZero();
+            awaited().until(() -> atTheStandby.values.size() > 1);
+            assertThat(atTheStandby.values).containsExactly(0, 1);
+
+            a.kill(0);
+            Keyspace inTheOutage = both.keys().withTimeout(Duration.ofSeconds(1));
+            assertThatThrownBy(() -> inTheOutage.get("n/0")).isInstanceOf(DefiniteFailure.class);
+            assertThatThrownBy(() -> inTheOutage.put("n/2", "2")).isInstanceOf(ClientException.class);
+            assertThat(toB.keys().get("n/2")).isEmpty();
+        }
     }
 
     private Promoted promote() {

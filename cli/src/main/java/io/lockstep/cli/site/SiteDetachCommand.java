@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
         description = "Makes this standby independent: it accepts writes, and its source continues to lead.",
         footer = {
             "",
-            "Use it for a drill, or to split off a copy. Nothing that is written here reaches the source. If the"
+            "Use it for a drill, or to split off a copy. Nothing that is written here reaches the source. Clients"
+                    + " that list both sites stay with the source. If the"
                     + " source is lost, use \"kv site promote\" instead, which also stops the source when it returns.",
             "",
             "Examples:",

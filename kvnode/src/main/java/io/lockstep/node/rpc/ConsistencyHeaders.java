@@ -6,7 +6,9 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.time.GoDuration;
+import io.lockstep.proto.timeline.DetachHeader;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,9 +22,12 @@ import org.jspecify.annotations.Nullable;
  * @param minRevision the lowest revision that a read may see; 0 if not set
  * @param ack when a write is acknowledged; ACK_UNSET if not set
  * @param given whether the client set any option; the response then says how its read was served
+ * @param acceptedDetaches the value of the {@link DetachHeader}
  */
-public record ConsistencyHeaders(OptionalLong maxStalenessMillis, long minRevision, Ack ack, boolean given) {
-    public static final ConsistencyHeaders NONE = new ConsistencyHeaders(OptionalLong.empty(), 0, Ack.ACK_UNSET, false);
+public record ConsistencyHeaders(
+        OptionalLong maxStalenessMillis, long minRevision, Ack ack, boolean given, String acceptedDetaches) {
+    public static final ConsistencyHeaders NONE =
+            new ConsistencyHeaders(OptionalLong.empty(), 0, Ack.ACK_UNSET, false, DetachHeader.ANY);
 
     private static final Metadata.Key<String> MAX_STALENESS = key("lockstep-max-staleness");
     private static final Metadata.Key<String> MIN_REVISION = key("lockstep-min-revision");
@@ -49,10 +54,12 @@ public record ConsistencyHeaders(OptionalLong maxStalenessMillis, long minRevisi
         String staleness = metadata.get(MAX_STALENESS);
         String revision = metadata.get(MIN_REVISION);
         String ack = metadata.get(ACK);
-        if (staleness == null && revision == null && ack == null) {
-            return NONE;
-        }
-        return new ConsistencyHeaders(millis(staleness), revision(revision, clusterId, site), ack(ack), true);
+        String detaches = Objects.requireNonNullElse(metadata.get(DetachHeader.KEY), DetachHeader.ANY);
+        boolean given = staleness != null || revision != null || ack != null;
+        return !given && detaches.equals(DetachHeader.ANY)
+                ? NONE
+                : new ConsistencyHeaders(
+                        millis(staleness), revision(revision, clusterId, site), ack(ack), given, detaches);
     }
 
     private static OptionalLong millis(@Nullable String text) {

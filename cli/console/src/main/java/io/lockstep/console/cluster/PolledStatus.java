@@ -45,6 +45,10 @@ record PolledStatus(
     record Topology(List<Member> members, @Nullable SiteStatus site, List<SharedPrefix> shares) {
         static final Topology UNKNOWN = new Topology(List.of(), null, List.of());
 
+        boolean isDetached() {
+            return site != null && site.detached();
+        }
+
         /** Returns the source, the standbys and the peers of this site. */
         List<Site> neighbours() {
             List<Site> sites = new ArrayList<>();

@@ -42,6 +42,9 @@ final class SiteDiscovery {
     static List<SiteMembers> of(List<Endpoint> seeds, Map<Endpoint, PolledStatus> statuses) {
         SiteDiscovery discovery = new SiteDiscovery(seeds, statuses);
         discovery.visit(new Site(0, seeds), true);
+        // The page opens the first site, so that must not be a drill if the user has also named the leading site.
+        discovery.found.sort(
+                Comparator.comparing(site -> site.bestInformed().setup().isDetached()));
         for (int next = 0; next < discovery.found.size(); next++) {
             discovery.found.get(next).bestInformed().setup().neighbours().forEach(site -> discovery.visit(site, false));
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The attempt was never handed to a connection, so the request cannot have been sent.
  *   <li>Servers send this error text only before they propose the write ({@link #BEFORE_PROPOSING},
- *       {@link #STANDBY_REFUSALS}).
+ *       {@link #STANDBY_REFUSALS}, {@link DetachedSiteGuard}).
  *   <li>The code means a rejection: the request was malformed or forbidden, or it was rejected when it was applied and
  *       changed nothing.
  * </ul>
@@ -195,6 +195,7 @@ public record AttemptFailure(
     private static boolean isRefusal(Status status, String text) {
         if (BEFORE_PROPOSING.contains(text)
                 || isStandbyRefusal(text)
+                || DetachedSiteGuard.isRefusal(text)
                 || text.startsWith(SITE_NOT_READY)
                 || text.startsWith(VOTER_IS_CHANGING)) {
             return true;

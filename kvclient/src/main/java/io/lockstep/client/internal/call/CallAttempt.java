@@ -238,6 +238,7 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
         TokenAuthenticator user = call.balancer().authenticator();
         String used = token;
         boolean tokenRefused = user != null && used != null && user.dropIfRefused(used, failure.text());
-        call.failed(channel, new RetryPlan.Failed(channel.endpoint(), failure, handedOver, tokenRefused));
+        boolean hasNewHeaders = tokenRefused || call.balancer().detachedSites().hasAccepted(failure.text());
+        call.failed(channel, new RetryPlan.Failed(channel.endpoint(), failure, handedOver, hasNewHeaders));
     }
 }

@@ -66,6 +66,7 @@ public final class EndpointBalancer {
     private volatile @Nullable EndpointChannel nearest;
 
     private final StandbyEndpointTracker standbys;
+    private final DetachedSiteGuard detachedSites;
     private final @Nullable SilentMemberDetector silenceDetector;
     private final AtomicLong nearReads = new AtomicLong();
 
@@ -76,7 +77,12 @@ public final class EndpointBalancer {
             EventLoop eventLoop,
             CallLimits limits,
             @Nullable TokenAuthenticator authenticator) {
+        this.detachedSites = new DetachedSiteGuard(
+                channels.stream().map(EndpointChannel::endpoint).toList());
         this.channels = List.copyOf(channels);
+        if (channels.size() > 1) {
+            channels.forEach(channel -> channel.intercept(detachedSites.at(channel.endpoint())));
+        }
         this.standbys = new StandbyEndpointTracker(this.channels);
         this.policy = policy;
         this.channelFactory = channelFactory;
@@ -92,6 +98,10 @@ public final class EndpointBalancer {
 
     public EndpointPolicy policy() {
         return policy;
+    }
+
+    DetachedSiteGuard detachedSites() {
+        return detachedSites;
     }
 
     int size() {

@@ -5,6 +5,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.lockstep.client.Endpoint;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,7 @@ public final class EndpointChannel {
     private final EndpointLatency latency = new EndpointLatency();
     private final @Nullable GrpcChannelFactory channelFactory;
     private final List<ClientInterceptor> interceptors;
+    private final @Nullable Channel given;
     private @Nullable Channel channel;
     private @Nullable ManagedChannel opened;
     private boolean closed;
@@ -30,19 +32,25 @@ public final class EndpointChannel {
     public EndpointChannel(Endpoint endpoint, GrpcChannelFactory channelFactory, List<ClientInterceptor> interceptors) {
         this.endpoint = endpoint;
         this.channelFactory = channelFactory;
-        this.interceptors = interceptors;
+        this.interceptors = new ArrayList<>(interceptors);
+        this.given = null;
     }
 
     /** Uses a channel that the user provides and closes. */
     public EndpointChannel(Endpoint endpoint, Channel given, List<ClientInterceptor> interceptors) {
         this.endpoint = endpoint;
         this.channelFactory = null;
-        this.interceptors = interceptors;
-        this.channel = ClientInterceptors.intercept(given, interceptors);
+        this.interceptors = new ArrayList<>(interceptors);
+        this.given = given;
     }
 
     public Endpoint endpoint() {
         return endpoint;
+    }
+
+    /** Adds an interceptor, before the channel is first used. */
+    synchronized void intercept(ClientInterceptor outermost) {
+        interceptors.add(outermost);
     }
 
     EndpointLatency latency() {
@@ -51,17 +59,19 @@ public final class EndpointChannel {
 
     public synchronized Channel channel() {
         used = true;
-        Channel usable = channel;
-        if (usable == null) {
-            ManagedChannel fresh = Objects.requireNonNull(channelFactory).open(endpoint, this::takeUsed);
-            if (closed) {
-                fresh.shutdownNow();
-            }
-            opened = fresh;
-            usable = ClientInterceptors.intercept(fresh, interceptors);
-            channel = usable;
+        if (channel == null) {
+            channel = ClientInterceptors.intercept(given != null ? given : open(), interceptors);
         }
-        return usable;
+        return channel;
+    }
+
+    private Channel open() {
+        ManagedChannel fresh = Objects.requireNonNull(channelFactory).open(endpoint, this::takeUsed);
+        if (closed) {
+            fresh.shutdownNow();
+        }
+        opened = fresh;
+        return fresh;
     }
 
     private synchronized boolean takeUsed() {

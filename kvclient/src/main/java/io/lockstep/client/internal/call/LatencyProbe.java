@@ -44,7 +44,7 @@ final class LatencyProbe {
         long now = System.nanoTime();
         boolean reached =
                 AttemptFailure.of(status, false, sentTracer.isSet()).evidence() == AttemptFailure.Evidence.SERVER;
-        if (status.isOk() || reached) {
+        if (status.isOk() || (reached && !DetachedSiteGuard.isRefusal(String.valueOf(status.getDescription())))) {
             // An error response measures the round trip just as well as a successful one.
             channel.latency().answered(sentTracer.nanosUntil(now), answer == null ? null : answer.getHeader(), now);
         } else {

@@ -79,11 +79,12 @@ final class RetryPlan {
      * A failed attempt.
      *
      * @param handedOver whether the attempt was handed to a live connection
-     * @param tokenRefused whether the attempt may succeed with a new token
+     * @param hasNewHeaders whether the attempt may succeed if repeated: with a new token, or at a site that the {@link
+     *     DetachedSiteGuard} now accepts
      */
-    record Failed(Endpoint endpoint, AttemptFailure failure, boolean handedOver, boolean tokenRefused) {
+    record Failed(Endpoint endpoint, AttemptFailure failure, boolean handedOver, boolean hasNewHeaders) {
         Failed with(AttemptFailure other) {
-            return new Failed(endpoint, other, handedOver, tokenRefused);
+            return new Failed(endpoint, other, handedOver, hasNewHeaders);
         }
     }
 
@@ -112,7 +113,7 @@ final class RetryPlan {
      */
     Next failed(Failed attempt, long leftNanos, double jitter) {
         attempts++;
-        if (attempt.tokenRefused() && newTokens < MAX_NEW_TOKENS && leftNanos > 0) {
+        if (attempt.hasNewHeaders() && newTokens < MAX_NEW_TOKENS && leftNanos > 0) {
             newTokens++;
             return new TryAgain(0);
         }

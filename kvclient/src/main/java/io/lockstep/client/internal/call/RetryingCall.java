@@ -16,6 +16,7 @@ import io.lockstep.client.RetryPolicy;
 import io.lockstep.client.Served;
 import io.lockstep.client.UnknownOutcome;
 import io.lockstep.proto.batch.BatchMessages;
+import io.lockstep.proto.timeline.DetachHeader;
 import io.lockstep.proto.write.WriteResult;
 import java.time.Duration;
 import java.util.List;
@@ -120,6 +121,9 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
         this.writers = clientContext.writers();
         this.timeoutNanos = spec.timeoutNanos();
         this.only = only;
+        if (only != null && balancer.size() > 1) {
+            headers.put(DetachHeader.KEY, DetachHeader.ANY);
+        }
         RetryPolicy policy = only == null ? clientContext.policy() : RetryPolicy.NONE;
         this.plan = new RetryPlan(policy, balancer.size(), spec.kind(), spec.timeoutNanos());
         this.bytes = spec.requestBytes();

@@ -42,6 +42,8 @@ import java.util.function.Supplier;
  *
  * <p>This member may lag behind: the user, the token or the permission may be newer than its state. So it rejects a
  * call only after it has caught up with everything that the cluster had acknowledged when the call came.
+ *
+ * <p>The {@link DetachedSiteFence} is checked at the same points, because a site may be detached while a call waits.
  */
 public final class Authorization {
     static final Set<KvError> REJECTIONS = Set.of(
@@ -53,6 +55,7 @@ public final class Authorization {
     private final PermissionMonitor monitor;
     private final PermissionRecheckGate gate;
     private final CallerPermissionCheck permissionCheck;
+    private final DetachedSiteFence detachFence;
     private final Function<RpcCall, Optional<String>> userLookup = this::user;
 
     public Authorization(NodeServices services) {
@@ -60,6 +63,7 @@ public final class Authorization {
         this.monitor = services.permissionMonitor();
         this.gate = new PermissionRecheckGate(services.readGate(), services.admission());
         this.permissionCheck = new CallerPermissionCheck(services.authentication());
+        this.detachFence = new DetachedSiteFence(services);
     }
 
     /** Returns a copy of the method's definition whose handler first checks the access rule. */
@@ -78,6 +82,7 @@ public final class Authorization {
 
     private <Q extends Message, R extends Message> RpcDefinition guardStream(StreamRpc<Q, R> rpc) {
         return new StreamRpc<>(rpc.method(), rpc.access(), rpc.json(), rpc.maxOpenRequests(), call -> {
+            detachFence.check(call.opened());
             call.opened().setRequest(rpc.access(), null);
             call.opened().setUserLookup(userLookup);
             if (!rpc.takesOneRequest() || rpc.access() == AccessRule.OPEN) {
@@ -91,6 +96,7 @@ public final class Authorization {
     }
 
     private <Q extends Message, R> CompletableFuture<R> admit(UnaryRpc<Q, R> rpc, Q request, RpcCall call) {
+        detachFence.check(call);
         AccessRule rule = rpc.access().forRequest(request);
         call.setRequest(rule, request);
         call.setUserLookup(userLookup);
@@ -125,11 +131,13 @@ public final class Authorization {
      * @throws KvException.Rejected USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION or PERMISSION_DENIED
      */
     public void checkRead(RpcCall call, ReadView view) {
+        detachFence.check(call);
         permissionCheck.check(call, view);
     }
 
     /** Like {@link #checkRead}, with this member's newest permissions. */
     public void checkNow(RpcCall call) {
+        detachFence.check(call);
         inView(view -> permissionCheck.check(call, view));
     }
 
@@ -201,6 +209,7 @@ public final class Authorization {
      * it, so that such a command takes no space in the log and raises no alarm.
      */
     public CompletableFuture<Command.Builder> authorizeCommand(Command.Builder command, RpcCall call) {
+        detachFence.check(call);
         if (call.rule() == AccessRule.OPEN) {
             return CompletableFuture.completedFuture(command);
         }

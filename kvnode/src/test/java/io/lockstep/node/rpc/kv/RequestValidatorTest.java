@@ -71,7 +71,7 @@ class RequestValidatorTest {
 
     @Test
     void ack_requestsFieldGoesBeforeMetadata() {
-        ConsistencyHeaders all = new ConsistencyHeaders(OptionalLong.empty(), 0, Ack.ACK_ALL, true);
+        ConsistencyHeaders all = new ConsistencyHeaders(OptionalLong.empty(), 0, Ack.ACK_ALL, true, "");
         assertThat(validator.ack(Ack.ACK_UNSET, true, ConsistencyHeaders.NONE)).isEqualTo(Ack.ACK_UNSET);
         assertThat(validator.ack(Ack.ACK_UNSET, true, all)).isEqualTo(Ack.ACK_ALL);
         assertThat(validator.ack(Ack.ACK_ACCEPTED, false, all)).isEqualTo(Ack.ACK_ACCEPTED);
@@ -79,8 +79,8 @@ class RequestValidatorTest {
 
     @Test
     void ack_acceptedThatCannotBeKept_refused() {
-        ConsistencyHeaders accepted = new ConsistencyHeaders(OptionalLong.empty(), 0, Ack.ACK_ACCEPTED, true);
-        ConsistencyHeaders session = new ConsistencyHeaders(OptionalLong.empty(), 5, Ack.ACK_UNSET, true);
+        ConsistencyHeaders accepted = new ConsistencyHeaders(OptionalLong.empty(), 0, Ack.ACK_ACCEPTED, true, "");
+        ConsistencyHeaders session = new ConsistencyHeaders(OptionalLong.empty(), 5, Ack.ACK_UNSET, true, "");
         refused(
                 KvError.ACCEPTED_HAS_NO_ANSWER.text(),
                 () -> validator.ack(Ack.ACK_ACCEPTED, true, ConsistencyHeaders.NONE));
