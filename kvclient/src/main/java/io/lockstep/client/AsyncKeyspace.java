@@ -321,7 +321,7 @@ public final class AsyncKeyspace {
 
     /**
      * See {@link Keyspace#events(WatchOptions)}. Subscribing does not block: {@code onSubscribe} is called once the
-     * watch has started, or the client's timeout has passed.
+     * watch has started, or has failed to start.
      */
     public Flow.Publisher<WatchEvent> events(WatchOptions options) {
         requireNonNull(options, "options");
@@ -336,7 +336,7 @@ public final class AsyncKeyspace {
                 waits);
     }
 
-    ResumableWatch resumableWatch(
+    private ResumableWatch resumableWatch(
             WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
         requireNonNull(listener, "listener");
         requireNonNull(ended, "ended");

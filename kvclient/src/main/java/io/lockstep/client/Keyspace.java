@@ -267,8 +267,8 @@ public final class Keyspace {
      * Watches all keys with this prefix, from now on. The listener runs on a thread that it may block. It gets each
      * change once and in order, even when the watch has to continue at another member.
      *
-     * <p>The watch sees every write that begins after this call has returned. If the cluster does not answer within the
-     * client's timeout, the call returns a watch that {@linkplain Watch#isStarted has not started} and keeps trying.
+     * <p>The watch sees every write that begins after this call has returned. If the server refuses the watch, or does
+     * not respond within the client's timeout, the call throws a {@link DefiniteFailure}.
      *
      * <p>If the watch ends other than by {@link Watch#close}, its failure goes to that thread's uncaught exception
      * handler, which prints it by default. {@link #watch(WatchOptions, Consumer, Consumer)} passes it to you.
@@ -281,11 +281,11 @@ public final class Keyspace {
      * Watches the keys and revisions that the options select.
      *
      * @param ended is called once if the watch ends other than by {@link Watch#close}: either changes that it still
-     *     needs were compacted ({@code OUT_OF_RANGE}), or the server refused it. Losing a member or a connection does
-     *     not end a watch
+     *     needs were compacted or the cluster has lost changes that it has seen ({@code OUT_OF_RANGE}), or the server
+     *     refused it. Losing a member or a connection does not end a watch
      */
     public Watch watch(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
-        return new Watch(async().resumableWatch(options, listener, ended).awaitStart());
+        return await(keys -> keys.watch(options, listener, ended));
     }
 
     /**

@@ -14,6 +14,7 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.conflict.ResolveRequestSender;
 import io.lockstep.client.internal.keys.ChunkedRangeScan;
@@ -125,6 +126,7 @@ public final class RawCalls {
      */
     public Watch watch(WatchCreateRequest request, WatchListener listener) {
         requireNonNull(listener, "listener");
-        return new Watch(ResumableWatch.start(caller, request, listener).awaitStart());
+        return new Watch(BlockingCallAdapter.call(
+                delivery -> ResumableWatch.start(caller, request, listener).startedOrClosed()));
     }
 }

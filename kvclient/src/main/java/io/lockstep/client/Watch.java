@@ -4,23 +4,14 @@ import io.lockstep.client.internal.stream.ResumableWatch;
 
 /**
  * A running watch. Its listener gets each change once and in order, even when the watch has to continue at another
- * member. Only a compaction of changes that it has missed, a refusal and {@link #close} end it. Thread safe.
+ * member. It ends if changes that it needs are compacted, if the cluster has lost changes that it has seen, or if the
+ * server refuses it. Thread safe.
  */
 public final class Watch implements AutoCloseable {
     private final ResumableWatch watch;
 
     Watch(ResumableWatch watch) {
         this.watch = watch;
-    }
-
-    /**
-     * Returns whether the watch has started, and so sees every write that begins from now on. A blocking call returns a
-     * started watch, unless the cluster did not answer within the client's timeout, the thread was interrupted, or the
-     * call was made on the client's event loop. In those cases the watch keeps trying, and misses the writes before its
-     * start. If the server refuses the watch, it never starts.
-     */
-    public boolean isStarted() {
-        return watch.isStarted();
     }
 
     /**

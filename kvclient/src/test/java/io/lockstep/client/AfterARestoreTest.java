@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -199,6 +200,20 @@ final class AfterARestoreTest {
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(replica.list()).extracting(KeyValue::key).containsExactly("r/a", "r/b", "r/c"));
+    }
+
+    @Test
+    void watch_ofAClusterThatWasRefilledPastItsRevision_ends() {
+        keys.put("k/old", "1");
+        List<WatchEvent> events = new CopyOnWriteArrayList<>();
+        CompletableFuture<ClientException> ended = new CompletableFuture<>();
+        keys.watch(WatchOptions.prefix("k/"), events::add, ended::complete);
+
+        wipeAndRefill(other -> List.of("k/a", "k/b", "k/c").forEach(key -> other.put(key, "2")));
+
+        assertThat(ended).succeedsWithin(TIMEOUT);
+        assertThat(ended.join()).hasMessageContaining("has seen revision 2 of another history");
+        assertThat(events).isEmpty();
     }
 
     @Test

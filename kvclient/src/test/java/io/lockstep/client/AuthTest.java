@@ -97,13 +97,9 @@ class AuthTest {
                                     .setKey(ByteString.copyFromUtf8("s"))
                                     .build(),
                             tells(told));
-                    KvClient wrong = as(cluster, "root", "no");
-                    Watch refused = wrong.watch(
-                            WatchCreateRequest.newBuilder()
-                                    .setKey(ByteString.copyFromUtf8("s"))
-                                    .build(),
-                            tells(told))) {
-                assertThat(told.poll(20, TimeUnit.SECONDS)).contains("authentication failed");
+                    KvClient wrong = as(cluster, "root", "no")) {
+                assertThatThrownBy(() -> wrong.keys().watch(WatchOptions.key("s"), event -> {}, ended -> {}))
+                        .hasMessageContaining("authentication failed");
                 untilTold(root, told, "one");
                 // The token that the watch began with dies; the stream ends with its member.
                 done(auth.userChangePassword("root", "r"));

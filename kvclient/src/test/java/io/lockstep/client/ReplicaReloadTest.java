@@ -127,8 +127,7 @@ final class ReplicaReloadTest {
     @Test
     void watch_whoseClusterWentBack_endsAsAfterACompaction() throws Exception {
         CompletableFuture<ClientException> ended = new CompletableFuture<>();
-        Watch watch = client.keys().watch(WatchOptions.key("k"), event -> {}, ended::complete);
-        await().atMost(TIMEOUT).until(watch::isStarted);
+        client.keys().watch(WatchOptions.key("k"), event -> {}, ended::complete);
 
         store.set(new Store(2, 3, "restored"));
         streams.forEach(stream -> stream.onError(Status.UNAVAILABLE.asException()));

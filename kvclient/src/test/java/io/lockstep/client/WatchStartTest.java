@@ -17,6 +17,7 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -70,8 +71,7 @@ final class WatchStartTest {
 
     @Test
     void watch_thatHasReturned_seesTheNextPut() throws InterruptedException {
-        try (Watch watch = keys.watch("next/", this::hear)) {
-            assertThat(watch.isStarted()).isTrue();
+        try (Watch unused = keys.watch("next/", this::hear)) {
             keys.put("next/a", "first");
 
             assertThat(heard.take()).isEqualTo("first");
@@ -92,7 +92,7 @@ final class WatchStartTest {
         } finally {
             cluster.resume(0);
         }
-        assertThat(watch.join().isStarted()).isTrue();
+        watch.join();
         subscriber.subscribed.join();
         keys.put("paused/a", "first");
 
@@ -110,25 +110,23 @@ final class WatchStartTest {
     }
 
     @Test
-    void watch_clusterIsDown_blockingFormKeepsTryingAndAsyncFormFails() throws InterruptedException {
+    void watch_clusterIsDown_failsInEveryForm() throws InterruptedException {
         Keyspace impatient = keys.withTimeout(Duration.ofMillis(200));
-        Watch watch;
+        String failure = "the watch did not start within 200 ms";
         cluster.stop(0);
         try {
-            watch = impatient.watch("down/", this::hear);
-
-            assertThat(watch.isStarted()).isFalse();
-            assertThatThrownBy(impatient.async().watch("down/", this::hear)::join)
-                    .cause()
+            assertThatThrownBy(() -> impatient.watch("down/", this::hear))
                     .isInstanceOf(DefiniteFailure.class)
-                    .hasMessageContaining("the watch did not start within 200 ms");
+                    .hasMessageContaining(failure);
+            assertThatThrownBy(impatient.async().watch("down/", this::hear)::join)
+                    .hasMessageContaining(failure);
+            impatient.events(WatchOptions.prefix("down/")).subscribe(new Subscriber());
+            impatient.async().events(WatchOptions.prefix("down/")).subscribe(new Subscriber());
+
+            assertThat(List.of(heard.take(), heard.take())).allMatch(signal -> signal.contains(failure));
         } finally {
             cluster.restart(0);
         }
-        await().atMost(TIMEOUT).until(watch::isStarted);
-        keys.put("down/a", "first");
-
-        assertThat(heard.take()).isEqualTo("first");
     }
 
     @Test
@@ -143,17 +141,12 @@ final class WatchStartTest {
     }
 
     @Test
-    void watch_onTheEventLoop_returnsAtOnceAndStartsLater() {
-        CompletableFuture<Watch> watch = new CompletableFuture<>();
+    void watch_onTheEventLoop_isRefused() {
+        CompletableFuture<Watch> watch = CompletableFuture.supplyAsync(
+                () -> keys.watch("loop/", this::hear),
+                task -> client.caller().balancer().schedule(0, task));
 
-        client.caller()
-                .balancer()
-                .schedule(
-                        0,
-                        () -> watch.complete(
-                                keys.withTimeout(Duration.ofDays(1)).watch("loop/", this::hear)));
-
-        await().atMost(TIMEOUT).until(() -> watch.isDone() && watch.join().isStarted());
+        assertThatThrownBy(watch::join).hasCauseInstanceOf(IllegalStateException.class);
     }
 
     @Test

@@ -61,7 +61,10 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
         reads("key", in -> key(in).read());
         reads("history", in -> key(in).history(in.number("revision")));
         reads("leases", in -> LeaseTable.read(site(in), in.number("from")));
-        reads("watch", in -> WatchLongPoll.read(site(in), in.bytes("prefix"), in.number("from")));
+        reads(
+                "watch",
+                in -> WatchLongPoll.read(
+                        site(in), in.bytes("prefix"), in.parsed("from", "a position", WatchLongPoll.Position::parse)));
         reads("conflicts", in -> ConflictTable.read(site(in), in.bytes("from")));
         reads(
                 "read",

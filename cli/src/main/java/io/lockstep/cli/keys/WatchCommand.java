@@ -1,5 +1,6 @@
 package io.lockstep.cli.keys;
 
+import io.grpc.Status;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
@@ -14,6 +15,7 @@ import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.RangeOptions;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ConnectionState;
+import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Registration;
@@ -129,6 +131,11 @@ public final class WatchCommand extends ClientCommand {
         try (Watch watch = client.raw().watch(request, new Printing(ended));
                 Registration unused = client.onConnectionChange(this::noteOutage)) {
             throw new CommandFailed("watch was canceled (" + InterruptibleWait.await(ended) + ")");
+        } catch (DefiniteFailure notStarted) {
+            if (notStarted.code() != Status.Code.FAILED_PRECONDITION) {
+                throw notStarted;
+            }
+            throw new CommandFailed("watch was canceled (" + notStarted.reason() + ")");
         }
     }
 

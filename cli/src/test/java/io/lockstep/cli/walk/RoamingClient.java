@@ -2,7 +2,6 @@ package io.lockstep.cli.walk;
 
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
-import io.lockstep.client.Watch;
 import io.lockstep.client.WatchOptions;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,7 +33,6 @@ final class RoamingClient implements AutoCloseable {
      * @param events filled by the client's thread, and read by the walker's
      */
     private record Watching(
-            Watch watch,
             NavigableMap<Long, String> events,
             NavigableMap<Long, String> puts,
             CompletableFuture<ClientException> ended) {}
@@ -103,14 +101,19 @@ final class RoamingClient implements AutoCloseable {
         if (watching == null || watching.ended().isDone()) {
             NavigableMap<Long, String> events = new ConcurrentSkipListMap<>();
             CompletableFuture<ClientException> ended = new CompletableFuture<>();
-            Watch watch = client.keys()
-                    .watch(
-                            WatchOptions.prefix(WATCHED),
-                            event -> events.merge(event.revision(), event.value(), (one, two) -> one + " and " + two),
-                            ended::complete);
-            watching = new Watching(watch, events, new TreeMap<>(), ended);
+            try {
+                client.keys()
+                        .watch(
+                                WatchOptions.prefix(WATCHED),
+                                event -> events.merge(
+                                        event.revision(), event.value(), (one, two) -> one + " and " + two),
+                                ended::complete);
+            } catch (ClientException notStarted) {
+                return Optional.empty();
+            }
+            watching = new Watching(events, new TreeMap<>(), ended);
         }
-        return Optional.of(watching).filter(current -> current.watch().isStarted());
+        return Optional.of(watching);
     }
 
     /** O3: up to its newest event, the watch has delivered each acknowledged put, and each once. */

@@ -33,17 +33,48 @@ public final class WatchLongPoll {
     /**
      * @param events the newest changes, oldest first
      * @param count all changes, including those that did not fit into {@code events}
-     * @param gap whether changes were missed, because they were compacted or the cluster was restored
+     * @param next the {@link Position} for the next call
+     * @param gap whether changes were missed, because they were compacted or the cluster has another history
      */
-    public record EventBatch(List<Row> events, double count, long next, boolean gap) {}
+    public record EventBatch(List<Row> events, double count, String next, boolean gap) {}
 
-    /** @param from the first revision to report; 0 to start now */
-    public static EventBatch read(KvClient client, ByteString prefix, long from) {
+    /**
+     * Where a watch continues. The page holds it as text.
+     *
+     * @param revision the first revision to report; 0 to start now
+     * @param timeline the newest timeline of the site then; 0 if it had none, as an etcd
+     */
+    public record Position(long revision, long epoch, long timeline) {
+        public static Position parse(String text) {
+            String[] parts = (text + "/0/0").split("/", 4);
+            return new Position(Long.parseLong(parts[0]), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
+        }
+
+        /** A switch or a promotion raises the epoch, and the server reports a promotion's gap as a compaction. */
+        boolean continuesIn(Position now) {
+            return timeline == 0 || timeline == now.timeline || epoch < now.epoch;
+        }
+
+        String at(long next) {
+            return next + "/" + epoch + "/" + timeline;
+        }
+    }
+
+    public static EventBatch read(KvClient client, ByteString prefix, Position position) {
         KeyRange range = KeyRange.prefix(prefix);
+        long from = position.revision();
         // A watch would wait silently for a member that is down; this read fails instead.
         long next = nextRevision(client, range, Consistency.stale());
-        if (from == 0 || (from > next && from > nextRevision(client, range, Consistency.linearizable()))) {
-            return new EventBatch(List.of(), 0, next, from != 0);
+        Position now = client.sites()
+                .status()
+                .handle((site, failure) -> site == null || site.timeline() == 0
+                        ? position
+                        : new Position(from, site.epoch(), site.timeline()))
+                .join();
+        if (from == 0
+                || !position.continuesIn(now)
+                || (from > next && from > nextRevision(client, range, Consistency.linearizable()))) {
+            return new EventBatch(List.of(), 0, now.at(next), from != 0);
         }
         WatchCreateRequest request = WatchCreateRequest.newBuilder()
                 .setKey(range.key())
@@ -51,7 +82,7 @@ public final class WatchLongPoll {
                 .setStartRevision(from)
                 .build();
         try (HistoryWatch watch = new HistoryWatch(client, request)) {
-            return collect(watch, from);
+            return collect(watch, now);
         }
     }
 
@@ -63,17 +94,17 @@ public final class WatchLongPoll {
                 + 1;
     }
 
-    private static EventBatch collect(HistoryWatch watch, long from) {
+    private static EventBatch collect(HistoryWatch watch, Position from) {
         Deque<Row> events = new ArrayDeque<>();
         long count = 0;
-        long next = from;
+        long next = from.revision();
         long end = System.nanoTime() + PIECE.toNanos();
         while (System.nanoTime() - end < 0) {
             WatchResponse answer = watch.poll(PIECE.dividedBy(2)).orElse(null);
             if (answer == null) {
                 watch.askProgress();
             } else if (answer.getCompactRevision() > 0) {
-                return new EventBatch(List.copyOf(events), count, answer.getCompactRevision(), true);
+                return new EventBatch(List.copyOf(events), count, from.at(answer.getCompactRevision()), true);
             } else if (answer.getEventsCount() == 0) {
                 next = Math.max(next, answer.getHeader().getRevision() + 1);
             } else {
@@ -82,7 +113,7 @@ public final class WatchLongPoll {
                 next = events.getLast().revision() + 1;
             }
         }
-        return new EventBatch(List.copyOf(events), count, next, false);
+        return new EventBatch(List.copyOf(events), count, from.at(next), false);
     }
 
     private static void keepNewest(List<Event> events, Deque<Row> kept) {

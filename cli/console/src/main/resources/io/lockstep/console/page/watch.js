@@ -27,7 +27,7 @@ function Changes({ site, prefix, paused }) {
   const state = paused ? 'Paused' : error || next.current === '0' ? 'Connecting' : `Watching ${prefix || 'all keys'}`;
   return html`
     <${Notice} text=${error} />
-    <${Notice} tone="warn" text=${seen.gap && 'Some changes are missing here: they were compacted, or the cluster was restored.'} />
+    <${Notice} tone="warn" text=${seen.gap && 'Some changes are missing here: they were compacted, or the cluster was restored, wiped or detached.'} />
     <p class="muted">${state}: ${counted(seen.count, 'change')}${seen.count > rows.length && `, of which the newest ${rows.length} are shown`}</p>
     <${Table} columns=${['Revision', 'Change', 'Key', 'Value']} rows=${rows} empty="Changes appear here as they happen." />`;
 }

@@ -67,6 +67,7 @@ public final class EndpointBalancer {
 
     private final StandbyEndpointTracker standbys;
     private final DetachedSiteGuard detachedSites;
+    private final SiteHistoryLookup histories = new SiteHistoryLookup(this);
     private final @Nullable SilentMemberDetector silenceDetector;
     private final AtomicLong nearReads = new AtomicLong();
 
@@ -102,6 +103,10 @@ public final class EndpointBalancer {
 
     DetachedSiteGuard detachedSites() {
         return detachedSites;
+    }
+
+    public SiteHistoryLookup histories() {
+        return histories;
     }
 
     int size() {

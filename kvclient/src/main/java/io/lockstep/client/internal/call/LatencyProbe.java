@@ -25,7 +25,7 @@ final class LatencyProbe {
             .build();
     private static final long TIMEOUT_SECONDS = 1;
 
-    private record Reply<A>(Status status, @Nullable A answer) {}
+    record Reply<A>(Status status, @Nullable A answer) {}
 
     private LatencyProbe() {}
 
@@ -57,8 +57,7 @@ final class LatencyProbe {
         return call(newCall, headers, request).thenApply(Reply::status);
     }
 
-    private static <Q, A> CompletableFuture<Reply<A>> call(
-            Supplier<ClientCall<Q, A>> newCall, Metadata headers, Q request) {
+    static <Q, A> CompletableFuture<Reply<A>> call(Supplier<ClientCall<Q, A>> newCall, Metadata headers, Q request) {
         CompletableFuture<Reply<A>> ended = new CompletableFuture<>();
         try {
             ClientCall<Q, A> call = newCall.get();

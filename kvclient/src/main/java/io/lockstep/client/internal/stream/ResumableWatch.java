@@ -15,22 +15,21 @@ import io.lockstep.client.WatchListener;
 import io.lockstep.client.internal.call.CallAttempt;
 import io.lockstep.client.internal.call.EndpointBalancer;
 import io.lockstep.client.internal.call.EndpointChannel;
-import io.lockstep.client.internal.call.EventLoop;
+import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.call.StreamHealthCheck;
+import io.lockstep.proto.site.History;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One watch, which survives the loss of its gRPC streams. When a stream ends, or its member freezes or loses its
  * leader, the watch continues at the next endpoint, from the revision after the last revision that the listener has
- * seen. So the listener gets each event exactly once. Only a compaction, a refusal or {@link #close} ends the watch.
+ * seen. So the listener gets each event exactly once. Only a loss of history, a refusal or {@link #close} ends it.
  *
  * <p>A watch without a start revision has <em>started</em> when a member has created it. That member has applied some
  * revision r, and every write that begins later gets a higher revision. So the watch sees that write, wherever it
@@ -40,9 +39,10 @@ import org.jspecify.annotations.Nullable;
  * been compacted long ago. It requests them only while idle, because in etcd before 3.5.13 the answer can overtake
  * events.
  *
- * <p>If a member creates the watch at a lower revision than the watch has already seen, the member may just be lagging.
- * But if a linearizable read returns a lower revision too, the cluster was restored or wiped. The watch would then
- * silently miss changes, so it ends as it would after a compaction, but with a reason of its own.
+ * <p>If the cluster lacks changes that the watch has seen, the watch ends as it would after a compaction, but with a
+ * reason of its own. {@link WatchedHistory} detects that once the cluster has passed the watch's revision. Until then,
+ * and at an etcd, the watch has only the revision: a lower one may come from a lagging member, so a linearizable read
+ * decides.
  *
  * <p>One answer is processed at a time. The lock is shared by the event loop, the listener's thread and the user's
  * threads.
@@ -72,6 +72,7 @@ public final class ResumableWatch implements AutoCloseable {
     private final EndpointBalancer balancer;
     private final WatchCreateRequest request;
     private final WatchListener listener;
+    private final WatchedHistory history = new WatchedHistory();
     private final Runnable closing = this::close;
     private final CompletableFuture<ResumableWatch> started = new CompletableFuture<>();
 
@@ -122,47 +123,21 @@ public final class ResumableWatch implements AutoCloseable {
         }
     }
 
-    public boolean isStarted() {
-        return started.isDone() && !started.isCompletedExceptionally();
-    }
-
     /**
-     * Completes when the watch has started. Fails if the watch ends first, or after the caller's timeout. After a
-     * timeout, the watch keeps trying.
+     * Completes when the watch has started. Fails if the watch ends first, or after the caller's timeout. The watch is
+     * closed if the future fails or is cancelled.
      */
-    CompletableFuture<ResumableWatch> whenStarted() {
+    public CompletableFuture<ResumableWatch> startedOrClosed() {
         CompletableFuture<ResumableWatch> result = started.copy();
         ScheduledFuture<?> timer = balancer.schedule(
                 TimeUnit.NANOSECONDS.convert(caller.timeout()), () -> result.completeExceptionally(notInTime()));
-        result.whenComplete((watch, failure) -> cancel(timer));
-        return result;
-    }
-
-    /** Like {@link #whenStarted}, but closes the watch if the future fails or is cancelled. */
-    public CompletableFuture<ResumableWatch> startedOrClosed() {
-        CompletableFuture<ResumableWatch> result = whenStarted();
         result.whenComplete((watch, failure) -> {
+            cancel(timer);
             if (failure != null) {
                 close();
             }
         });
         return result;
-    }
-
-    /**
-     * Blocks until the watch has started or ended, for at most the caller's timeout, and not at all on the event loop.
-     * Never fails.
-     */
-    public ResumableWatch awaitStart() {
-        long nanos = EventLoop.isCurrentThread() ? 0 : TimeUnit.NANOSECONDS.convert(caller.timeout());
-        try {
-            started.get(nanos, TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException notStarted) {
-            // The listener is notified of a refusal. After a timeout, the watch keeps trying.
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        return this;
     }
 
     private synchronized ClientException notInTime() {
@@ -197,7 +172,10 @@ public final class ResumableWatch implements AutoCloseable {
             }
             opened = new Stream(channel);
             stream = opened;
-            create = request.toBuilder().setStartRevision(next).build();
+            create = request.toBuilder()
+                    .setStartRevision(next)
+                    .setWithTimeline(true)
+                    .build();
         }
         opened.start(create);
     }
@@ -357,15 +335,12 @@ public final class ResumableWatch implements AutoCloseable {
                         doubted = revision;
                     }
                 } else if (answer.getHeader().getRevision() < revision) {
-                    caller.listenerExecutor().execute(() -> wentBack(revision, answer.getHeader()));
+                    wentBack(revision, answer.getHeader());
                 }
             });
         }
 
-        /**
-         * Ends the watch, because the cluster's revision has gone back. If the listener is busy, the next tick tries
-         * again.
-         */
+        /** Ends the watch, because the cluster has lost changes. If the listener is busy, the next tick tries again. */
         private void wentBack(long seen, ResponseHeader now) {
             synchronized (ResumableWatch.this) {
                 if (busy || left) {
@@ -374,14 +349,16 @@ public final class ResumableWatch implements AutoCloseable {
                 }
                 busy = true;
             }
-            take(WatchResponse.newBuilder()
+            WatchResponse last = WatchResponse.newBuilder()
                     .setHeader(now)
                     .setCanceled(true)
                     .setCompactRevision(now.getRevision())
-                    .setCancelReason("lockstep: this is a new cluster, or one that was restored: its revision is "
-                            + now.getRevision() + ", but the watch has seen revision " + seen
-                            + "; read the keys again, and start a new watch")
-                    .build());
+                    .setCancelReason(
+                            "lockstep: this is a new cluster, or one that was restored or promoted: its revision is "
+                                    + now.getRevision() + ", but the watch has seen revision " + seen
+                                    + " of another history; read the keys again, and start a new watch")
+                    .build();
+            caller.listenerExecutor().execute(() -> take(last));
         }
 
         void askProgress(boolean forListener) {
@@ -399,16 +376,52 @@ public final class ResumableWatch implements AutoCloseable {
                     && answer.getHeader().getRevision() < needed) {
                 leave("the member lacks revision " + needed);
             }
+            boolean isCovered;
+            synchronized (ResumableWatch.this) {
+                isCovered = left || answer.getCanceled() || history.covers(answer);
+            }
+            if (isCovered) {
+                accept(answer);
+            } else {
+                balancer.histories().of(channel, answer, needed == 0).whenComplete((ofSite, failure) -> {
+                    if (failure == null) {
+                        compare(ofSite, answer);
+                    } else {
+                        leave("the site's timelines can't be read: "
+                                + Futures.cause(failure).getMessage());
+                    }
+                });
+            }
+        }
+
+        private void compare(Optional<History> ofSite, WatchResponse answer) {
+            long seen;
+            boolean continues;
+            synchronized (ResumableWatch.this) {
+                seen = Math.min(next - 1, newest);
+                continues = left || history.continuesIn(ofSite, answer, seen);
+            }
+            if (continues) {
+                accept(answer);
+            } else {
+                wentBack(seen, answer.getHeader());
+            }
+        }
+
+        private void accept(WatchResponse answer) {
             boolean shown;
             synchronized (ResumableWatch.this) {
-                if (left) {
+                if (left || busy) { // only the end of the watch can be in progress here
                     return;
                 }
                 shown = answer.getCanceled() || note(answer);
                 busy = shown;
             }
             if (shown) {
-                caller.listenerExecutor().execute(() -> take(answer));
+                WatchResponse asked = request.getWithTimeline()
+                        ? answer
+                        : answer.toBuilder().clearTimeline().clearMark().build();
+                caller.listenerExecutor().execute(() -> take(asked));
             } else {
                 started.complete(ResumableWatch.this);
                 settleDoubt();

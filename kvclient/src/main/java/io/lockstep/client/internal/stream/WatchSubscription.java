@@ -1,6 +1,8 @@
 package io.lockstep.client.internal.stream;
 
 import io.lockstep.client.WatchEvent;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.call.Futures;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
@@ -50,17 +52,24 @@ final class WatchSubscription implements Flow.Subscription {
         synchronized (this) {
             watch = started;
         }
-        if (publisher.waits()) {
-            started.awaitStart();
-            subscribe();
-        } else {
-            started.whenStarted()
-                    .whenComplete((same, failure) -> publisher.executor().execute(this::subscribe));
+        if (!publisher.waits()) {
+            started.startedOrClosed().whenCompleteAsync((same, failure) -> subscribe(failure), publisher.executor());
+            return;
         }
+        RuntimeException failure = null;
+        try {
+            BlockingCallAdapter.call(delivery -> started.startedOrClosed());
+        } catch (RuntimeException notStarted) {
+            failure = notStarted;
+        }
+        subscribe(failure);
     }
 
-    /** Calls {@code onSubscribe}, which must precede all events. */
-    private void subscribe() {
+    /** Calls {@code onSubscribe}, which must precede all events, and also the failure of a watch that did not start. */
+    private void subscribe(@Nullable Throwable failure) {
+        if (failure != null && !publisher.balancer().isClosed()) {
+            end(to -> to.onError(Futures.cause(failure)));
+        }
         try {
             subscriber.onSubscribe(this);
         } catch (RuntimeException mistake) {
