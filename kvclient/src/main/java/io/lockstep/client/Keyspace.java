@@ -278,7 +278,8 @@ public final class Keyspace {
     }
 
     /**
-     * Watches the keys and revisions that the options select.
+     * Watches the keys and revisions that the options select. A watch from a given revision can miss nothing, so the
+     * call does not wait for the server then.
      *
      * @param ended is called once if the watch ends other than by {@link Watch#close}: either changes that it still
      *     needs were compacted or the cluster has lost changes that it has seen ({@code OUT_OF_RANGE}), or the server

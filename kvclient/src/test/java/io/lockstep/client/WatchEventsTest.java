@@ -88,7 +88,7 @@ class WatchEventsTest extends OnThreeNodes {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> uncaught.complete(failure));
         try (Watch watch = client.watch(
-                WatchOptions.range(KeyRange.between("b", "a")), heard::add, WatchEventDispatcher::report)) {
+                WatchOptions.range(KeyRange.between("b", "a")).from(1), heard::add, WatchEventDispatcher::report)) {
             assertThat(uncaught.orTimeout(30, TimeUnit.SECONDS).join())
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessage("mvcc: watcher range is empty");

@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -121,9 +122,8 @@ class WatchTest extends OnThreeNodes {
                 .setKey(ByteString.copyFromUtf8("b"))
                 .setRangeEnd(ByteString.copyFromUtf8("a"))
                 .build();
-        try (Watch watch = client.watch(empty, heard)) {
-            await().atMost(TIMEOUT).until(() -> !heard.refused.isEmpty());
-        }
+        assertThatThrownBy(() -> client.raw().watch(empty, heard)).hasMessage("mvcc: watcher range is empty");
+        await().atMost(TIMEOUT).until(() -> !heard.refused.isEmpty());
         assertThat(heard.refused).containsExactly("mvcc: watcher range is empty");
     }
 
