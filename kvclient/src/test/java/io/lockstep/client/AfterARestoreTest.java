@@ -72,6 +72,10 @@ final class AfterARestoreTest {
     }
 
     private void restore() throws IOException {
+        restore(0);
+    }
+
+    private void restore(long skippedRevisions) throws IOException {
         for (int i = 0; i < 50; i++) {
             keys.put("lost", "by the restore");
         }
@@ -80,8 +84,8 @@ final class AfterARestoreTest {
                         folder.resolve("after"),
                         Map.of("n", HostPort.parse("peer", peers.get("n"))),
                         "after",
-                        0,
-                        false,
+                        skippedRevisions,
+                        skippedRevisions > 0,
                         false)
                 .from(folder.resolve("backup"));
         node.close();
@@ -143,15 +147,23 @@ final class AfterARestoreTest {
     }
 
     @Test
-    void ownLease_whoseReleasedKeyCameBack_deletesItAgain() throws IOException {
+    void ownLease_afterARestore_deletesAReleasedKeyThatCameBackButNoNewHoldersKey() throws IOException {
         Lease lease = keys.openLease(Duration.ofSeconds(20));
+        keys.lock("released", lease, TIMEOUT).close();
         Leadership leadership = keys.campaign("e", "resigned", lease, TIMEOUT);
         backUp();
         leadership.close();
+        Lock lost = keys.lock("lost", lease, TIMEOUT);
 
-        restore();
+        restore(1_000_000_000_000L);
+        PutOptions leased = PutOptions.DEFAULT.lease(lease);
+        String suffix = "/" + Long.toHexString(lease.id());
+        keys.commit(Txn.of(Op.put("released" + suffix, "", leased), Op.put("lost" + suffix, "", leased)));
+        lost.close();
 
         await().atMost(TIMEOUT).until(() -> keys.leader("e").isEmpty());
+        assertThat(keys.get("released" + suffix)).isPresent();
+        assertThat(keys.get("lost" + suffix)).isPresent();
     }
 
     @Test

@@ -65,6 +65,10 @@ final class LeaseWaiterRegistry {
     /** Like {@link #admit}, but keeps the key that the entry already has. */
     synchronized CompletableFuture<Void> enter(LockQueueEntry entry) {
         SameKey same = byKey.computeIfAbsent(entry.key(), key -> new SameKey());
+        if (!same.entries.isEmpty()) {
+            entry.sharesKey = true;
+            same.entries.iterator().next().sharesKey = true; // any others are marked already
+        }
         same.entries.add(entry);
         return same.deleted;
     }

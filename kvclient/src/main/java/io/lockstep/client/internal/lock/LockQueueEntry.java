@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * An entry in the queue of a lock, following the recipe of etcd's client libraries. Each participant puts a key under
@@ -77,6 +78,9 @@ public final class LockQueueEntry {
      * Whether a delayed request may still create the key. Volatile, since any of the client's I/O threads may use it.
      */
     private volatile boolean mayComeBack;
+
+    /** Whether another entry of the lease has had the key at the same time. Any thread sets and reads it. */
+    volatile boolean sharesKey;
 
     /** Set by the holder's thread, run on the event loop. */
     private volatile Runnable whileHeld = () -> {};
@@ -205,10 +209,15 @@ public final class LockQueueEntry {
      * key.
      */
     public CompletableFuture<Void> leave() {
+        return leave(() -> created == 0 || sharesKey || steps.mayStillArrive());
+    }
+
+    /** @param ownsNewerKey whether this client may have created the key again since this entry saw it */
+    private CompletableFuture<Void> leave(BooleanSupplier ownsNewerKey) {
         left = true;
         lease.onReleased(this);
         lease.keyPoller().remove(this);
-        return queued.thenCompose(decided -> lease.waiters().leave(this, this::delete));
+        return queued.thenCompose(decided -> lease.waiters().leave(this, () -> delete(ownsNewerKey.getAsBoolean())));
     }
 
     private void enqueue() {
@@ -310,8 +319,11 @@ public final class LockQueueEntry {
         return Compare.createRevision(key()).equalTo(created);
     }
 
-    /** Deletes the queue key once no entry of this lease needs it, regardless of which entry created it. */
-    private CompletableFuture<Void> delete() {
+    /**
+     * Deletes the queue key once no entry of this lease needs it. An older key was brought back by a restore, which
+     * skips all used revisions. A newer one may belong to another holder, who took the lock with the same lease.
+     */
+    private CompletableFuture<Void> delete(boolean ownsNewerKey) {
         mayComeBack |= steps.mayStillArrive();
         List<Op> farewell = new ArrayList<>(rule.opsOnRelease(key()));
         farewell.add(Op.delete(key()));
@@ -325,8 +337,11 @@ public final class LockQueueEntry {
                     if (answer != null
                             && !answer.getSucceeded()
                             && answer.getResponses(0).getResponseRange().getKvsCount() > 0) {
-                        created = SingleKeyResults.key(answer, 0).getCreateRevision();
-                        return delete();
+                        long found = SingleKeyResults.key(answer, 0).getCreateRevision();
+                        if (ownsNewerKey || found < created) {
+                            created = found;
+                            return delete(ownsNewerKey);
+                        }
                     }
                     boolean inDoubt = steps.mayStillArrive(); // an earlier attempt may have deleted the key
                     mayComeBack |= inDoubt;
@@ -348,14 +363,14 @@ public final class LockQueueEntry {
         }
     }
 
-    /** Deletes the key if it has come back, unless another entry of the lease uses it now. */
+    /** Deletes the key if a restore has brought it back, unless another entry of the lease uses it now. */
     void releaseAgain() {
-        lease.waiters().enter(this).thenRun(this::leave);
+        lease.waiters().enter(this).thenRun(() -> leave(() -> false));
     }
 
     private void sweep() {
         if (own.tombstone() == null) {
-            releaseAgain();
+            lease.waiters().enter(this).thenRun(() -> leave(() -> true));
         } else {
             steps.run(Txn.of(Op.delete(own.tombstone())), lease::isAlive);
         }
