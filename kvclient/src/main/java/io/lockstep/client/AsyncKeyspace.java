@@ -13,6 +13,7 @@ import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.NumberedWriteRouter;
 import io.lockstep.client.internal.call.ResultDelivery;
 import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.call.ValueEncoder;
 import io.lockstep.client.internal.conflict.AutoMergeResolver;
 import io.lockstep.client.internal.conflict.ConflictCalls;
 import io.lockstep.client.internal.conflict.ConflictFeed;
@@ -53,7 +54,7 @@ import java.util.function.Function;
  * futures, which may need the same threads.
  */
 public final class AsyncKeyspace {
-    private static final Codec<String> TEXT = Codec.ofText(text -> text, text -> text);
+    static final Codec<String> TEXT = Codec.ofText(text -> text, text -> text);
 
     private final ClientComponents parts;
     private final RpcCaller caller;
@@ -209,7 +210,8 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#put(String, Object, Codec, PutOptions)}. */
     public <V> CompletableFuture<Acked> put(String key, V value, Codec<V> codec, PutOptions options) {
-        return put(key, ByteString.copyFrom(codec.encode(value)), options);
+        requireNonNull(key, "key");
+        return put(key, ValueEncoder.encode(codec, ByteString.copyFromUtf8(key), value), options);
     }
 
     /** See {@link Keyspace#put(String, Object, Codec, Duration)}. */
@@ -512,7 +514,9 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#resolve(Conflict, Object, Codec)}. */
     public <V> CompletableFuture<Boolean> resolve(Conflict conflict, V value, Codec<V> codec) {
-        return delivery.of(conflictCalls().resolve(conflict, ByteString.copyFrom(codec.encode(value))), done -> done);
+        return delivery.of(
+                conflictCalls().resolve(conflict, ValueEncoder.encode(codec, conflict.keyBytes(), value)),
+                done -> done);
     }
 
     /** See {@link Keyspace#resolveByDeleting(Conflict)}. */

@@ -1,13 +1,13 @@
 package io.lockstep.client;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.lockstep.client.internal.call.ApiMisuseWarning;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
 /**
  * Converts an application's values to bytes and back. If it throws, the call fails with that exception. If a
- * stored value can't be decoded, the stack trace also names its key, in a suppressed exception.
+ * stored value can't be decoded, the stack trace also names its key, in a suppressed exception. Neither a value nor its
+ * bytes may be null.
  *
  * <pre>{@code
  * Codec<Duration> codec = Codec.ofText(Duration::toString, Duration::parse);
@@ -35,7 +35,10 @@ public interface Codec<V> {
 
             @Override
             public V decode(byte[] bytes) {
-                return read.apply(ApiMisuseWarning.text(UnsafeByteOperations.unsafeWrap(bytes)));
+                if (!UnsafeByteOperations.unsafeWrap(bytes).isValidUtf8()) {
+                    throw new IllegalStateException("the value is not UTF-8: use a Codec that keeps its bytes");
+                }
+                return read.apply(new String(bytes, StandardCharsets.UTF_8));
             }
         };
     }

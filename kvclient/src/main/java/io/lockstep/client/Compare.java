@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare.CompareResult;
 import io.lockstep.api.Compare.CompareTarget;
 import io.lockstep.client.internal.backend.KeyPrefix;
+import io.lockstep.client.internal.call.ValueEncoder;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -183,7 +184,7 @@ public final class Compare {
          * JSON of a set, compare the key's {@link Compare#modRevision(String) modRevision} instead.
          */
         public <V> Compare equalTo(V value, Codec<V> codec) {
-            return equalTo(ByteString.copyFrom(codec.encode(value)));
+            return equalTo(ValueEncoder.encode(codec, key, value));
         }
 
         /** Holds if the key exists and has another value. */
@@ -200,7 +201,7 @@ public final class Compare {
 
         /** Holds if the key exists and has other bytes than the codec returns. */
         public <V> Compare notEqualTo(V value, Codec<V> codec) {
-            return notEqualTo(ByteString.copyFrom(codec.encode(value)));
+            return notEqualTo(ValueEncoder.encode(codec, key, value));
         }
 
         /** Holds if the key's value sorts before this one. */

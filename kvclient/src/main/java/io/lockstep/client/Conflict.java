@@ -3,7 +3,6 @@ package io.lockstep.client;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.ApiMisuseWarning;
 import io.lockstep.client.internal.call.ValueDecoder;
 import java.time.Instant;
 import java.util.List;
@@ -33,12 +32,13 @@ public record Conflict(ByteString keyBytes, List<Version> versions) {
     public record Version(String site, Instant time, boolean deleted, ByteString valueBytes, long origin, long number) {
         /** Returns the value as text. */
         public String value() {
-            return ApiMisuseWarning.text(valueBytes);
+            return value(AsyncKeyspace.TEXT);
         }
 
         /** Returns the value as one of your own types. Check {@link #deleted} first. */
         public <V> V value(Codec<V> codec) {
-            return codec.decode(valueBytes.toByteArray());
+            return requireNonNull(
+                    codec.decode(valueBytes.toByteArray()), () -> "the codec returned null for the " + this);
         }
 
         /** Returns a readable summary without the value, like {@code put at b, 2026-03-01T14:05:09Z}. */
@@ -50,12 +50,12 @@ public record Conflict(ByteString keyBytes, List<Version> versions) {
 
     /** Returns the key as text. */
     public String key() {
-        return ApiMisuseWarning.text(keyBytes);
+        return ValueDecoder.text(keyBytes, keyBytes);
     }
 
     /** Returns the distinct values as text, newest first. Deletions are left out. */
     public List<String> values() {
-        return distinct().map(ApiMisuseWarning::text).toList();
+        return distinct().map(bytes -> ValueDecoder.text(keyBytes, bytes)).toList();
     }
 
     /** Like {@link #values()}, for values of one of your own types. */

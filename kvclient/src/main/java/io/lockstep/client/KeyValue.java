@@ -1,12 +1,11 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.ApiMisuseWarning;
 import io.lockstep.client.internal.call.ValueDecoder;
 
 /**
- * A key with its value, as of one revision. {@link #key} and {@link #value} decode them as UTF-8. Other
- * bytes become U+FFFD, and the client logs a warning.
+ * A key with its value, as of one revision. {@link #key} and {@link #value} decode them as UTF-8, and throw
+ * an {@link IllegalStateException} for other bytes.
  *
  * @param keyBytes the key, without the prefix of the {@link Keyspace} that returned it
  * @param valueBytes the value; empty for a deleted key
@@ -32,12 +31,12 @@ public record KeyValue(
 
     /** Returns the key as text. */
     public String key() {
-        return ApiMisuseWarning.text(keyBytes);
+        return ValueDecoder.text(keyBytes, keyBytes);
     }
 
     /** Returns the value as text. */
     public String value() {
-        return ApiMisuseWarning.text(valueBytes);
+        return ValueDecoder.text(keyBytes, valueBytes);
     }
 
     /** Returns the value as one of your own types. */

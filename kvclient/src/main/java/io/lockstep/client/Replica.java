@@ -28,6 +28,7 @@ public final class Replica implements AutoCloseable {
      * Returns the value of a key. It is empty if the copy does not have the key.
      *
      * @param key the whole key, as the keyspace knows it: {@code config/greeting} in the replica of {@code config/}
+     * @throws IllegalArgumentException if the key does not have the replica's prefix
      */
     public Optional<String> get(String key) {
         return find(key).map(KeyValue::value);

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.client.internal.backend.KeyPrefix;
-import io.lockstep.client.internal.call.ApiMisuseWarning;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * keys.commit(Txn.when(Compare.missing("owner")).then(Op.put("owner", "me")).otherwise(Op.get("owner")));
  * }</pre>
+ *
+ * <p>Committing a transaction throws an {@link IllegalStateException} if the same thread has added steps to it, and has
+ * not used the resulting copy.
  */
 @CheckReturnValue
 public final class Txn {
@@ -28,9 +31,10 @@ public final class Txn {
     /** A request that holds only the consistency and the acknowledgement level. */
     private final TxnRequest settings;
 
-    /**
-     * The newest copy that has more steps. This field and the next are used only for a warning, so races do no harm.
-     */
+    /** The thread that made this copy. Another thread may be about to use it, so only this one can have dropped it. */
+    private final long threadId = Thread.currentThread().getId();
+
+    /** The newest copy that has more steps. A race on this field or the next can at most hide a dropped copy. */
     private @Nullable Txn extended;
 
     private boolean used;
@@ -75,10 +79,30 @@ public final class Txn {
     private void use() {
         used = true;
         Txn copy = extended;
-        if (copy != null && !copy.used) {
-            ApiMisuseWarning.STEPS_DROPPED.report(() -> "a transaction runs without the steps that were added to it:"
-                    + " then() and otherwise() return a new Txn, so write txn = txn.then(...)");
+        if (copy != null
+                && !copy.used
+                && copy.threadId == Thread.currentThread().getId()) {
+            extended = null;
+            Stream.concat(
+                            copy.success.stream().skip(success.size()),
+                            copy.failure.stream().skip(failure.size()))
+                    .findFirst()
+                    .ifPresent(dropped -> {
+                        throw new IllegalStateException("the transaction lacks a step that was added to it ("
+                                + describe(dropped.toMessage(KeyPrefix.NONE))
+                                + "): then() and otherwise() return a new Txn, so write txn = txn.then(...)");
+                    });
         }
+    }
+
+    private static String describe(RequestOp step) {
+        return switch (step.getRequestCase()) {
+            case REQUEST_PUT -> "put " + step.getRequestPut().getKey().toStringUtf8();
+            case REQUEST_RANGE -> "get " + step.getRequestRange().getKey().toStringUtf8();
+            case REQUEST_DELETE_RANGE ->
+                "delete " + step.getRequestDeleteRange().getKey().toStringUtf8();
+            case REQUEST_TXN, REQUEST_NOT_SET -> "a nested transaction";
+        };
     }
 
     private static List<Op> joined(List<Op> first, Op... more) {

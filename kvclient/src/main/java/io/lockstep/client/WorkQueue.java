@@ -7,10 +7,10 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.client.internal.backend.KeyPrefix;
 import io.lockstep.client.internal.backend.KeyspaceBackend;
-import io.lockstep.client.internal.call.ApiMisuseWarning;
 import io.lockstep.client.internal.call.BlockingCallAdapter;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.call.ValueDecoder;
+import io.lockstep.client.internal.call.ValueEncoder;
 import io.lockstep.client.internal.once.ExactlyOnceTxn;
 import io.lockstep.client.internal.once.ExpiryTimerLease;
 import io.lockstep.client.internal.once.IdempotencyKey;
@@ -80,7 +80,7 @@ public final class WorkQueue {
 
         /** Returns the value as text. */
         public String value() {
-            return ApiMisuseWarning.text(claimed.value());
+            return ValueDecoder.text(claimed.key(), claimed.value());
         }
 
         /** Returns the value as bytes. */
@@ -183,7 +183,7 @@ public final class WorkQueue {
 
     /** Adds a value of one of your own types; see {@link #add(ByteString)}. */
     public <V> void add(V value, Codec<V> codec) {
-        add(ByteString.copyFrom(codec.encode(value)));
+        add(ValueEncoder.encode(codec, ByteString.copyFromUtf8(keys.name()), value));
     }
 
     /**
@@ -204,7 +204,7 @@ public final class WorkQueue {
 
     /** Adds a value of one of your own types with a delay; see {@link #add(ByteString, Duration)}. */
     public <V> void add(V value, Codec<V> codec, Duration delay) {
-        add(ByteString.copyFrom(codec.encode(value)), delay);
+        add(ValueEncoder.encode(codec, ByteString.copyFromUtf8(keys.name()), value), delay);
     }
 
     /**
@@ -249,7 +249,7 @@ public final class WorkQueue {
     /** Returns a transaction operation that adds a value of one of your own types; see {@link #adding(ByteString)}. */
     @CheckReturnValue
     public <V> Op adding(V value, Codec<V> codec) {
-        return adding(ByteString.copyFrom(codec.encode(value)));
+        return adding(ValueEncoder.encode(codec, ByteString.copyFromUtf8(keys.name()), value));
     }
 
     /**

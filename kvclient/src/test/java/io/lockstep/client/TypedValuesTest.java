@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +68,42 @@ final class TypedValuesTest extends WithCompetingClients {
         assertThat(changes.get(0).key() + changes.get(0).value()).isEqualTo("k7");
         assertThatThrownBy(() -> events.get(1).value(NUMBER)).hasMessageContaining("\"k\" was deleted");
         assertThatThrownBy(() -> changes.get(1).value(NUMBER)).hasMessageContaining("\"k\" was deleted");
+    }
+
+    @Test
+    void slips_thatWouldGiveAWrongValue_throwAndNameTheKey() {
+        ByteString notText = ByteString.copyFrom(new byte[] {'a', (byte) 0xff});
+        keys.put("slip", notText, PutOptions.DEFAULT);
+        Codec<Long> lenient =
+                Codec.ofText(String::valueOf, text -> Map.of("one", 1L).get(text));
+        keys.put("slip/text", "\uFFFD");
+        Txn base = Txn.when(Compare.missing("other"));
+        Txn unused = base.then(Op.put("slip", "v"));
+        List<ThrowingCallable> slips = List.of(
+                () -> keys.commit(base),
+                () -> keys.get("slip"),
+                () -> keys.update("slip", old -> old.map(text -> text + "b")),
+                () -> keys.replica("other/").get("slip"),
+                () -> keys.put("slip", keys.get("none", lenient).orElse(null), lenient),
+                () -> keys.get("slip/text", lenient));
+
+        slips.forEach(slip -> assertThatThrownBy(slip)
+                .satisfies(failure -> assertThat(failure.getMessage() + List.of(failure.getSuppressed()))
+                        .contains("slip")));
+        assertThat(keys.read("slip").first().map(KeyValue::valueBytes)).contains(notText);
+        assertThat(keys.get("slip/text")).contains("\uFFFD");
+    }
+
+    @Test
+    void transaction_whoseCopiesAreUsedOrBelongToAnotherThread_isCommitted() {
+        Txn base = Txn.when(Compare.missing("k"));
+        keys.commit(base.then(Op.get("k")).ack(Ack.QUORUM).otherwise(Op.delete("other")));
+        assertThat(keys.commit(base).succeeded()).isTrue();
+
+        Txn later = CompletableFuture.supplyAsync(() -> base.then(Op.get("k")), task -> new Thread(task).start())
+                .join();
+        assertThat(keys.commit(base).succeeded()).isTrue();
+        assertThat(keys.commit(later).reads()).hasSize(1);
     }
 
     @Test

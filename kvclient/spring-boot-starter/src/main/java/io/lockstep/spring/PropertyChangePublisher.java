@@ -1,5 +1,6 @@
 package io.lockstep.spring;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.Replica;
 import io.lockstep.client.WatchEvent;
@@ -23,7 +24,7 @@ final class PropertyChangePublisher implements ApplicationListener<ApplicationCo
     private final ApplicationContext application;
 
     /** Guarded by this: the thread that starts the application and the replica's thread both publish. */
-    private Map<String, String> known;
+    private Map<String, ByteString> known;
 
     PropertyChangePublisher(Replica replica, ApplicationContext application) {
         this.replica = replica;
@@ -49,14 +50,16 @@ final class PropertyChangePublisher implements ApplicationListener<ApplicationCo
      * transaction covers the whole transaction, so its other changes need no comparison of all keys.
      */
     private synchronized void changed(WatchEvent change) {
-        if (!Objects.equals(known.get(change.key()), change.deleted() ? null : change.value())) {
+        if (!Objects.equals(
+                known.get(name(change.keyValue())),
+                change.deleted() ? null : change.keyValue().valueBytes())) {
             publish();
         }
     }
 
     private synchronized void publish() {
-        Map<String, String> before = known;
-        Map<String, String> now = values(replica);
+        Map<String, ByteString> before = known;
+        Map<String, ByteString> now = values(replica);
         known = now;
         Set<String> names = new HashSet<>(before.keySet());
         names.addAll(now.keySet());
@@ -66,10 +69,15 @@ final class PropertyChangePublisher implements ApplicationListener<ApplicationCo
         }
     }
 
-    private static Map<String, String> values(Replica replica) {
-        Map<String, String> values = new HashMap<>();
+    /** A key or a value that is not text must not disturb the other properties. */
+    static String name(KeyValue property) {
+        return property.keyBytes().toStringUtf8();
+    }
+
+    private static Map<String, ByteString> values(Replica replica) {
+        Map<String, ByteString> values = new HashMap<>();
         for (KeyValue each : replica.list()) {
-            values.put(each.key(), each.value());
+            values.put(name(each), each.valueBytes());
         }
         return values;
     }

@@ -1,6 +1,5 @@
 package io.lockstep.spring;
 
-import io.lockstep.client.KeyValue;
 import io.lockstep.client.Replica;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -16,7 +15,7 @@ final class ReplicaPropertySource extends EnumerablePropertySource<Replica> {
 
     @Override
     public String[] getPropertyNames() {
-        return source.list().stream().map(KeyValue::key).toArray(String[]::new);
+        return source.list().stream().map(PropertyChangePublisher::name).toArray(String[]::new);
     }
 
     @Override

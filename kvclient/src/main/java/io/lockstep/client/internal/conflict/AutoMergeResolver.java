@@ -6,6 +6,7 @@ import io.lockstep.client.Conflict;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.Registration;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.ValueEncoder;
 import io.lockstep.client.internal.stream.WatchEventDispatcher;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -82,7 +83,7 @@ public final class AutoMergeResolver<V> {
             value = Objects.requireNonNull(
                             function.apply(conflict),
                             "the merge function returned null: return Optional.empty() to delete the key")
-                    .map(merged -> ByteString.copyFrom(codec.encode(merged)))
+                    .map(merged -> ValueEncoder.encode(codec, key, merged))
                     .orElse(null);
         } catch (Throwable ofTheUser) { // Kotlin's functions throw checked exceptions too.
             failed(key, ofTheUser, true);

@@ -17,7 +17,6 @@ import io.lockstep.client.Replica;
 import io.lockstep.client.WatchEvent;
 import io.lockstep.client.WatchListener;
 import io.lockstep.client.internal.backend.KeyspaceBackend;
-import io.lockstep.client.internal.call.ApiMisuseWarning;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.call.TlsProblem;
@@ -107,9 +106,8 @@ public final class LocalReplicaUpdater implements AutoCloseable {
 
     public Optional<KeyValue> find(String key) {
         if (!key.startsWith(prefix)) {
-            ApiMisuseWarning.KEY_OUTSIDE_REPLICA.report(
-                    () -> "the replica of \"" + prefix + "\" can't have the key \"" + key + "\": ask for \"" + prefix
-                            + key + "\", or use keys.withPrefix(\"" + prefix + "\").replica(\"\")");
+            throw new IllegalArgumentException("the replica of \"" + prefix + "\" can't have the key \"" + key
+                    + "\": ask for \"" + prefix + key + "\", or use keys.withPrefix(\"" + prefix + "\").replica(\"\")");
         }
         return findLoaded(key);
     }

@@ -11,11 +11,11 @@ import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.backend.KeyspaceBackend;
-import io.lockstep.client.internal.call.ApiMisuseWarning;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.call.SingleKeyResults;
 import io.lockstep.client.internal.call.ValueDecoder;
+import io.lockstep.client.internal.call.ValueEncoder;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -100,31 +100,17 @@ public final class ReadModifyWrite<V> {
         Optional<V> value = Objects.requireNonNull(
                 arguments.function().apply(old.map(this::decode)),
                 "the function of an update returned null: return Optional.empty() to delete the key");
-        Optional<ByteString> bytes =
-                value.map(each -> ByteString.copyFrom(arguments.codec().encode(each)));
+        Optional<ByteString> bytes = value.map(each -> ValueEncoder.encode(arguments.codec(), key, each));
         if (bytes.equals(old)) {
             result.complete(value);
-        } else if (old.isPresent() && bytes.isPresent() && garbles(old.get(), bytes.get())) {
-            result.completeExceptionally(caller.refusal(
-                    Status.Code.FAILED_PRECONDITION,
-                    "the value of " + arguments.key() + " is not UTF-8, and updating it as text would destroy bytes:"
-                            + " pass a Codec that keeps them"));
         } else if (!result.isDone()) {
             PutOptions options = old.isPresent() ? PutOptions.DEFAULT.keepLease() : PutOptions.DEFAULT;
             write(before, bytes.map(each -> Op.put(key, each, options)).orElseGet(() -> Op.delete(key)), value);
         }
     }
 
-    /** Whether the old value is not UTF-8, and the new one would store the replacement characters from decoding it. */
-    private static boolean garbles(ByteString old, ByteString next) {
-        return !old.isValidUtf8() && next.isValidUtf8() && ApiMisuseWarning.hasReplacement(next.toStringUtf8());
-    }
-
-    /** Decodes the value, and rejects null, which the user's function would mistake for a missing key. */
     private V decode(ByteString bytes) {
-        return Objects.requireNonNull(
-                ValueDecoder.decode(arguments.codec(), ByteString.copyFromUtf8(arguments.key()), bytes),
-                "the codec of an update returned null");
+        return ValueDecoder.decode(arguments.codec(), ByteString.copyFromUtf8(arguments.key()), bytes);
     }
 
     private void write(KeyValue before, Op change, Optional<V> value) {
