@@ -274,6 +274,20 @@ final class TwoSitesTest {
         }
     }
 
+    @Test
+    void newCluster_besideTheSiteThatHasServedAClient_getsNoCallOfIt() {
+        try (EmbeddedCluster empty = EmbeddedCluster.start(1);
+                KvClient client =
+                        client(List.of(a.endpoints().get(0), empty.endpoints().get(0)))) {
+            put(client, 0);
+            a.kill(0);
+
+            assertThatThrownBy(() ->
+                            client.keys().withTimeout(Duration.ofSeconds(1)).get("n/0"))
+                    .isInstanceOf(DefiniteFailure.class);
+        }
+    }
+
     private Promoted promote() {
         List<Promoted> done = new ArrayList<>();
         awaited()

@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 /**
  * The header of a client that may list several sites. It holds the ids of the detaches whose sites the client accepts.
  * Any other detached site refuses the call, because it accepts writes without having taken over from its source.
+ * Once a leading site has served the client, the header also names that cluster, and a new, unrelated cluster refuses too.
  */
 public final class DetachHeader {
     public static final Metadata.Key<String> KEY =
@@ -13,9 +14,15 @@ public final class DetachHeader {
     /** The value for a call that is meant for one member, whatever its site. */
     public static final String ANY = "any";
 
-    /** Marks the refusal. Its text continues with the site's URLs, and ends with the ids of its detaches, oldest first. */
+    /** Precedes the id of the cluster that has served the client. */
+    public static final String SERVED_BY = "cluster=";
+
+    /**
+     * Marks the refusal. Its text continues with the site's URLs, and ends with the ids of its detaches, oldest first, or
+     * with its cluster id.
+     */
     public static final String REFUSAL =
-            "this site was detached, and the client may also list another one: to use it, give only its endpoints";
+            "this site is detached or new, and the client may also list another one: to use it, give only its endpoints";
 
     private DetachHeader() {}
 }

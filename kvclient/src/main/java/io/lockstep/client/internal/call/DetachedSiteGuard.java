@@ -9,6 +9,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.Endpoint;
 import io.lockstep.proto.timeline.DetachHeader;
 import java.util.HashMap;
@@ -26,8 +27,9 @@ import java.util.stream.Collectors;
  * <p><b>Rule.</b> Each call has the {@link DetachHeader}, so that a detached site refuses it. The client accepts a
  * detach once it knows that all its endpoints have that history: each has either refused with the detach's id, or is
  * among the URLs in that site's refusal. A client that was started for the detached site therefore works as usual.
+ * A site that was started again with empty disks is treated alike, but only once another cluster has served the client.
  *
- * <p>The lock is between the event loops. Calling threads only read {@link #accepted}.
+ * <p>The lock is between the event loops. Calling threads only read the volatile fields.
  */
 final class DetachedSiteGuard {
     /** These calls go to a member or a site that an operator has chosen, or have no effect. */
@@ -40,6 +42,9 @@ final class DetachedSiteGuard {
     private final Map<Endpoint, List<String>> refusals = new HashMap<>();
 
     private volatile String accepted = "none";
+
+    /** The id of the leading site that has served the client last; 0 if none has. */
+    private volatile long servedBy;
 
     DetachedSiteGuard(List<Endpoint> endpoints) {
         this.endpoints = endpoints;
@@ -57,7 +62,10 @@ final class DetachedSiteGuard {
     /** Adds the header, unless the call has it. A single endpoint is always the site that the user means. */
     void addTo(Metadata headers) {
         if (endpoints.size() > 1 && !headers.containsKey(DetachHeader.KEY)) {
-            headers.put(DetachHeader.KEY, accepted);
+            long cluster = servedBy;
+            headers.put(
+                    DetachHeader.KEY,
+                    cluster == 0 ? accepted : accepted + "," + DetachHeader.SERVED_BY + Long.toHexString(cluster));
         }
     }
 
@@ -99,10 +107,11 @@ final class DetachedSiteGuard {
                 return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
                     @Override
                     public void start(Listener<A> listener, Metadata headers) {
+                        boolean isForOneMember = headers.containsKey(DetachHeader.KEY);
                         if (!UNGUARDED.matcher(method.getFullMethodName()).lookingAt()) {
                             addTo(headers);
                         }
-                        super.start(recording(endpoint, listener), headers);
+                        super.start(recording(endpoint, isForOneMember, listener), headers);
                     }
                 };
             }
@@ -110,8 +119,18 @@ final class DetachedSiteGuard {
     }
 
     /** Records a refusal, and passes it on as {@code UNAVAILABLE}, because another endpoint may serve the call. */
-    private <A> ClientCall.Listener<A> recording(Endpoint endpoint, ClientCall.Listener<A> listener) {
+    private <A> ClientCall.Listener<A> recording(
+            Endpoint endpoint, boolean isForOneMember, ClientCall.Listener<A> listener) {
         return new SimpleForwardingClientCallListener<>(listener) {
+            @Override
+            public void onMessage(A message) {
+                ResponseHeader header = StandbyEndpointTracker.header(message);
+                if (header != null && !header.getStandby() && !isForOneMember) {
+                    servedBy = header.getClusterId();
+                }
+                super.onMessage(message);
+            }
+
             @Override
             public void onClose(Status status, Metadata trailers) {
                 String text = String.valueOf(status.getDescription());

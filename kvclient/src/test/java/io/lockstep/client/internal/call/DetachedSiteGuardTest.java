@@ -12,7 +12,7 @@ final class DetachedSiteGuardTest {
             new DetachedSiteGuard(List.of(Endpoint.parse("one:2379"), Endpoint.parse("two:2379")));
 
     private String refuses(String host, String urls, String detaches) {
-        String text = "lockstep: " + DetachHeader.REFUSAL + " " + urls + " (timeline " + detaches + ")";
+        String text = "lockstep: " + DetachHeader.REFUSAL + " " + urls + " (id " + detaches + ")";
         guard.refused(Endpoint.parse(host + ":2379"), text);
         return text;
     }

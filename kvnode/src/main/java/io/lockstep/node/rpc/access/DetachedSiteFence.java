@@ -9,10 +9,11 @@ import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.Timeline;
 import io.lockstep.proto.timeline.DetachHeader;
 import io.lockstep.proto.timeline.SiteEndpoints;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps a detached site, such as that of a drill, from serving the clients of its former source: see {@link DetachHeader}. */
+/** Keeps a site that was detached or wiped, as in a drill, from serving the leading site's clients: see {@link DetachHeader}. */
 record DetachedSiteFence(NodeServices services) {
     /** @throws KvException.Rejected SITE_REFUSED */
     void check(RpcCall call) {
@@ -30,12 +31,28 @@ record DetachedSiteFence(NodeServices services) {
                 detaches = detaches.isEmpty() ? List.of(id) : List.of(detaches.get(detaches.size() - 1), id);
             }
         }
+        if (isNew(site)
+                && accepted.contains(DetachHeader.SERVED_BY)
+                && site.getStandbysList().stream()
+                        .noneMatch(standby -> accepted.endsWith(Long.toHexString(standby.getClusterId())))) {
+            detaches = List.of(Long.toHexString(services.clusterId()));
+        }
         if (!detaches.isEmpty() && !accepted.contains(detaches.get(detaches.size() - 1))) {
             throw new KvException.Rejected(
                     KvError.SITE_REFUSED,
-                    DetachHeader.REFUSAL + " " + String.join(",", urls(site)) + " (timeline "
-                            + String.join(" ", detaches) + ")");
+                    DetachHeader.REFUSAL + " " + String.join(",", urls(site)) + " (id " + String.join(" ", detaches)
+                            + ")");
         }
+    }
+
+    /** Whether the site began empty, and has never followed another one. */
+    private static boolean isNew(SiteRecord site) {
+        return site.getRole() == SiteRecord.Role.LEADS
+                && site.getEpoch() == 0
+                && site.getTimelinesCount() <= 1
+                && (site.getTimelinesCount() == 0
+                        || (site.getTimelines(0).getCause() == Timeline.Cause.START
+                                && site.getTimelines(0).getParentRevision() <= TimelineLists.EMPTY));
     }
 
     /** Returns the client URLs of this site, and of those that have its history. */
