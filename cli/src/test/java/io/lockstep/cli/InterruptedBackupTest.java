@@ -11,6 +11,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
 import io.lockstep.node.datadir.backup.BackupReader;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member dies during a backup (vault #12168). */
 @Tag("full")
@@ -72,18 +76,28 @@ class InterruptedBackupTest {
         }
     }
 
-    @Test
-    void file_whoseMemberFailsBeforeTheDigest_staysAsItWas() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"true, Connection timed out", "false, its SHA-256 does not match"})
+    void file_whoseDigestIsMissingOrWrong_staysAsItWas(boolean fails, String why) throws IOException {
         Server member = ServerBuilder.forPort(0)
+                .addService(new KVGrpc.KVImplBase() {
+                    @Override
+                    public void range(RangeRequest request, StreamObserver<RangeResponse> response) {
+                        response.onNext(RangeResponse.getDefaultInstance());
+                        response.onCompleted();
+                    }
+                })
                 .addService(new MaintenanceGrpc.MaintenanceImplBase() {
                     @Override
                     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> pieces) {
-                        pieces.onNext(SnapshotResponse.newBuilder()
-                                .setBlob(ByteString.copyFrom(new byte[128 << 10]))
-                                .build());
-                        pieces.onError(Status.UNAVAILABLE
-                                .withDescription("Connection timed out")
-                                .asException());
+                        pieces.onNext(zeros(128 << 10));
+                        if (fails) {
+                            pieces.onError(
+                                    Status.UNAVAILABLE.withDescription(why).asException());
+                        } else {
+                            pieces.onNext(zeros(32));
+                            pieces.onCompleted();
+                        }
                     }
                 })
                 .build()
@@ -95,11 +109,17 @@ class InterruptedBackupTest {
                     .run("snapshot", "save", "backup.db", "--endpoints", "127.0.0.1:" + member.getPort());
 
             assertThat(saved.exitCode()).isOne();
-            assertThat(saved.err()).contains("no backup was saved").doesNotContain("log-in");
+            assertThat(saved.err()).contains("no backup was saved", why).doesNotContain("log-in");
             assertThat(file).hasContent("yesterday's");
             assertThat(temp.toFile().list()).containsExactly("backup.db");
         } finally {
             member.shutdownNow();
         }
+    }
+
+    private static SnapshotResponse zeros(int bytes) {
+        return SnapshotResponse.newBuilder()
+                .setBlob(ByteString.copyFrom(new byte[bytes]))
+                .build();
     }
 }

@@ -54,6 +54,7 @@ final class RecoverOptionsTest {
                         --archive-key-file key | --data-dir: needs --archive
                         --run 1f9e03ab
                         --at latest
+                        --consistency stale | --data-dir: choose one | --archive --at latest: choose one
                         --format etcd
                         --write-out json
                         --hex

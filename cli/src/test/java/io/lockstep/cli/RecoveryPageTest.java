@@ -121,7 +121,7 @@ final class RecoveryPageTest {
         cluster.forEach(Machine::powerOff);
         n1.start();
         assertThat(n1.kv("snapshot", "save", "lacking.db").err())
-                .contains("may lack acknowledged writes", "--data-dir");
+                .contains("no backup was saved", "--consistency stale");
         assertThat(n1.kv("recover").err()).contains("no majority", "--config-file");
         page.run("report", n1);
         page.run("report", n2);

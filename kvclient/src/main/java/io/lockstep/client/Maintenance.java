@@ -2,10 +2,11 @@ package io.lockstep.client;
 
 import static java.util.Objects.requireNonNull;
 
-import io.grpc.CallOptions;
+import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmResponse;
@@ -19,14 +20,18 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.MoveLeaderRequest;
 import io.lockstep.api.MoveLeaderResponse;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
 import io.lockstep.client.internal.call.RetryingCall;
 import io.lockstep.client.internal.call.RpcCaller;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -34,6 +39,8 @@ import java.util.function.LongConsumer;
 /** An operator's calls to the cluster and to its members. Thread safe; only {@link #snapshot} blocks. */
 public final class Maintenance {
     private static final int MAX_REFUSED_TOKENS = 3;
+    private static final Metadata.Key<String> MIN_REVISION =
+            Metadata.Key.of("lockstep-min-revision", Metadata.ASCII_STRING_MARSHALLER);
 
     private final RpcCaller caller;
 
@@ -126,28 +133,29 @@ public final class Maintenance {
         return caller.write(KVGrpc.getCompactMethod(), request);
     }
 
+    /** Writes a backup that has every write that was acknowledged before the call. See the other form for details. */
+    public void snapshot(Endpoint member, OutputStream out, LongConsumer remaining) throws IOException {
+        snapshot(member, Consistency.linearizable(), out, remaining);
+    }
+
     /**
-     * Writes a backup of this member's state to the stream, and blocks until it is complete. The client's timeout does
-     * not apply. After a failure, discard what was written.
+     * Writes a backup of this member's state to the stream, verifies its checksum, and blocks until it is complete. The
+     * client's timeout limits only how long the member may take to prove that it is fresh enough. After a failure,
+     * discard what was written.
      *
      * @param remaining receives the number of bytes that are still to come, after each chunk
-     * @throws IOException if the stream can't be written, or the member fails or ends the backup early
+     * @throws IOException if the stream can't be written. Also if the member is not fresh enough or fails, or the
+     *     backup arrives damaged; the cause is then a {@link ClientException} or a {@link StatusRuntimeException}
      */
-    public void snapshot(Endpoint member, OutputStream out, LongConsumer remaining) throws IOException {
+    public void snapshot(Endpoint member, Consistency consistency, OutputStream out, LongConsumer remaining)
+            throws IOException {
         requireNonNull(member, "member");
+        requireNonNull(consistency, "consistency");
         requireNonNull(out, "out");
         try {
-            Iterator<SnapshotResponse> pieces = startSnapshot(member);
-            long left = -1;
-            while (pieces.hasNext()) {
-                SnapshotResponse piece = pieces.next();
-                piece.getBlob().writeTo(out);
-                left = piece.getRemainingBytes();
-                remaining.accept(left);
-            }
-            if (left != 0) {
-                throw new IOException(member + " ended the backup before it was complete");
-            }
+            copyVerified(startSnapshot(member, requireFresh(member, consistency)), out, remaining);
+        } catch (ClientException failed) {
+            throw new IOException("cannot get a backup from " + member + ": " + failed.reason(), failed);
         } catch (StatusRuntimeException failed) {
             throw new IOException(
                     "cannot get a backup from " + member + ": "
@@ -156,19 +164,69 @@ public final class Maintenance {
         }
     }
 
+    /**
+     * Reads a key at the member, because etcd makes a backup however stale it is, and because a backup has no deadline
+     * that would reveal a frozen member. Returns the headers that request a backup of this consistency.
+     */
+    private Metadata requireFresh(Endpoint member, Consistency consistency) {
+        RangeRequest.Builder read = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFrom(new byte[1]))
+                .setCountOnly(true);
+        consistency.applyTo(read);
+        try {
+            BlockingCallAdapter.await(() -> caller.range(member, read.build()));
+        } catch (ClientException failed) {
+            // A learner refuses such a read, but makes the same check when it is asked for the backup.
+            if (!failed.reason().endsWith("not supported for learner")) {
+                throw failed;
+            }
+        }
+        Metadata headers = new Metadata();
+        if (RpcCaller.isNear(read.build())) {
+            // Every member has revision 1.
+            headers.put(MIN_REVISION, Long.toString(Math.max(1, read.getMinRevision())));
+        }
+        return headers;
+    }
+
+    /** The last piece is the SHA-256 of the others, also in etcd's format. A backup that is damaged is left without it. */
+    private static void copyVerified(Iterator<SnapshotResponse> pieces, OutputStream out, LongConsumer remaining)
+            throws IOException {
+        MessageDigest digest = sha256();
+        ByteString last = ByteString.EMPTY;
+        while (pieces.hasNext()) {
+            digest.update(last.asReadOnlyByteBuffer());
+            last.writeTo(out);
+            SnapshotResponse piece = pieces.next();
+            last = piece.getBlob();
+            remaining.accept(piece.getRemainingBytes());
+        }
+        if (!last.equals(ByteString.copyFrom(digest.digest()))) {
+            throw Status.DATA_LOSS
+                    .withDescription("it arrived damaged or incomplete, since its SHA-256 does not match")
+                    .asRuntimeException();
+        }
+        last.writeTo(out);
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
     /** Waits for the first piece, and logs in again if the member refuses the token. */
-    private Iterator<SnapshotResponse> startSnapshot(Endpoint member) throws IOException {
+    private Iterator<SnapshotResponse> startSnapshot(Endpoint member, Metadata headers) {
         for (int refused = 0; ; refused++) {
             Status logIn = caller.logIn(member).join();
             if (!logIn.isOk()) {
-                // Omit the cause: kv tells a failed log-in from a failed stream by its absence.
-                throw new IOException("cannot get a backup from " + member + ": " + logIn.getDescription());
+                throw logIn.asRuntimeException();
             }
-            Iterator<SnapshotResponse> pieces = ClientCalls.blockingServerStreamingCall(
-                    caller.channel(member),
-                    MaintenanceGrpc.getSnapshotMethod(),
-                    CallOptions.DEFAULT,
-                    SnapshotRequest.getDefaultInstance());
+            Iterator<SnapshotResponse> pieces = MaintenanceGrpc.newBlockingStub(caller.channel(member))
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                    .snapshot(SnapshotRequest.getDefaultInstance());
             try {
                 var unused = pieces.hasNext(); // waits for the first piece, or throws the refusal
                 return pieces;

@@ -67,11 +67,15 @@ public final class OutputFile {
         return !isStandardOutput() && Files.isRegularFile(path) && path.toFile().length() > 0;
     }
 
+    /** Whether a write that fails leaves no trace. A pipe or a device can't take back what it has received. */
+    public boolean isFile() {
+        return !isStandardOutput() && (!Files.exists(path) || Files.isRegularFile(path));
+    }
+
     /** Returns a folder for temporary data as large as the output: the file's own folder, if there is one. */
     public Path workFolder() {
         Path folder = path.toAbsolutePath().getParent();
-        boolean isFile = !isStandardOutput() && (!Files.exists(path) || Files.isRegularFile(path));
-        return isFile && folder != null ? folder : Path.of(System.getProperty("java.io.tmpdir"));
+        return isFile() && folder != null ? folder : Path.of(System.getProperty("java.io.tmpdir"));
     }
 
     public void write(Content content) throws IOException {

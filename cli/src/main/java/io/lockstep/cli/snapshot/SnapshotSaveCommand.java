@@ -1,21 +1,21 @@
 package io.lockstep.cli.snapshot;
 
 import io.grpc.StatusRuntimeException;
-import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.archive.ArchiveOptions;
 import io.lockstep.cli.archive.PointInTimeState;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.command.ExplicitOptions;
-import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.OutputFile;
 import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.ConsistencyConverter;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
+import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.proto.failure.ExceptionMessages;
@@ -23,6 +23,7 @@ import io.lockstep.proto.text.ShellQuoting;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -36,10 +37,11 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "save",
-        description = "Writes a backup of one member's state, with its history, to a file.",
+        description = "Writes a backup with every acknowledged write, and with the history, to a file.",
         footer = {
             "",
-            "With several endpoints, the backup comes from the first that answers and is not corrupt.",
+            "The backup comes from the first endpoint that proves that it is up to date. An existing file is replaced"
+                    + " only by a complete backup whose checksum is right.",
             "",
             "Examples:",
             "  kv snapshot save backup.db",
@@ -50,7 +52,7 @@ import picocli.CommandLine.Spec;
             "  kv snapshot save - | ssh elsewhere 'umask 077; cat > backup.db'"
         })
 final class SnapshotSaveCommand extends ClientCommand {
-    private static final Pattern WITHOUT_MAJORITY = Pattern.compile("no leader|timed out|(?i:deadline)");
+    private static final Pattern NOT_CURRENT = Pattern.compile("no leader|timed out|(?i:deadline)| site ");
 
     enum FileFormat {
         lockstep,
@@ -84,6 +86,15 @@ final class SnapshotSaveCommand extends ClientCommand {
                             + " more copies of the data next to it. Default: lockstep.")
     FileFormat format = FileFormat.lockstep;
 
+    @Option(
+            names = "--consistency",
+            paramLabel = "KIND",
+            converter = ConsistencyConverter.class,
+            completionCandidates = ConsistencyConverter.Candidates.class,
+            description = "How fresh the backup must be, as for \"kv get\". With stale, a member that is cut off saves"
+                    + " its own copy, which may lack acknowledged writes. Default: linearizable.")
+    Consistency consistency = Consistency.linearizable();
+
     @Mixin
     ArchiveOptions archive = new ArchiveOptions();
 
@@ -94,6 +105,9 @@ final class SnapshotSaveCommand extends ClientCommand {
     @Spec
     @Nullable
     CommandSpec spec;
+
+    /** The first byte of the download, or -1 before it. It is 0 in a file of etcd, and a letter in a backup. */
+    private int firstByte = -1;
 
     SnapshotSaveCommand(Console console) {
         super(console);
@@ -123,13 +137,16 @@ final class SnapshotSaveCommand extends ClientCommand {
                         "and " + (archive.isGiven() ? "--archive" : "--data-dir") + " both name the data: choose one",
                         "--endpoints",
                         "--site",
-                        "--node");
+                        "--node",
+                        "--consistency");
         OutputBuffer out = console().buffer();
         save(out, target -> {
             if (dataDirectory == null) {
                 PointInTimeState.save(archive, target, console());
             } else {
-                OfflineBackup.save(console().folder().resolve(RawArgumentBytes.text(dataDirectory)), target, console());
+                Path folder = console().folder();
+                Path replaced = folder.resolve(RawArgumentBytes.text(file));
+                OfflineBackup.save(folder.resolve(RawArgumentBytes.text(dataDirectory)), target, replaced, console());
             }
         });
         print(out);
@@ -158,100 +175,79 @@ final class SnapshotSaveCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, OutputBuffer out) {
-        List<Endpoint> endpoints = List.copyOf(connection.endpoints(console()).values());
-        Endpoint from = endpoints.size() == 1 ? endpoints.get(0) : firstThatAnswers(client, endpoints);
-        save(out, target -> download(client, from, target));
-        if (endpoints.size() > 1) {
-            console().note("the backup is from the member at " + from);
-        }
-        if (!hasLeader(client, from)) {
-            console()
-                    .note(
-                            "this member knows no leader, so the backup may lack acknowledged writes. To back up everything in its log, "
-                                    + fromDirectory());
-        }
+        save(out, target -> downloadFromAny(client, target));
         return CommandFailed.DONE;
     }
 
+    private void downloadFromAny(KvClient client, OutputFile target) throws IOException {
+        List<Endpoint> endpoints = List.copyOf(connection.endpoints(console()).values());
+        String advice = "";
+        for (int next = 1; ; next++) {
+            Endpoint from = endpoints.get(next - 1);
+            try {
+                download(client, from, target);
+                if (endpoints.size() > 1) {
+                    console().note("the backup is from the member at " + from);
+                }
+                return;
+            } catch (IOException failed) {
+                Throwable cause = failed.getCause();
+                boolean mayTryAnother = cause instanceof ClientException refused
+                        ? !ErrorExplainer.isAuthFailure(refused)
+                        : cause instanceof StatusRuntimeException && (target.isFile() || firstByte < 0);
+                if (!mayTryAnother) {
+                    throw failed;
+                }
+                String why = String.valueOf(failed.getMessage());
+                advice = firstByte < 0 && NOT_CURRENT.matcher(why).find() ? adviceIfCutOff() : advice;
+                if (next == endpoints.size()) {
+                    throw new IOException(why + advice);
+                }
+                console().note("skipping a member: " + why);
+            }
+        }
+    }
+
     private void download(KvClient client, Endpoint from, OutputFile target) throws IOException {
+        firstByte = -1;
         try (ProgressIndicator progress =
                 ProgressIndicator.of(console(), "waiting for " + from + " to make a backup")) {
             target.write(stream -> {
                 ProgressIndicator.Counted counted = progress.counting(stream);
-                FirstByte first = new FirstByte(counted);
-                client.maintenance().snapshot(from, first, remaining -> {
+                client.maintenance().snapshot(from, consistency, new FirstByte(counted), remaining -> {
                     progress.step("saving the backup");
                     counted.remaining(remaining);
                 });
-                if (format == FileFormat.lockstep && first.value == 0) {
-                    console()
-                            .note(from
-                                    + " has sent etcd's format, which has no stamps, sites or shared prefixes: it is an etcd, or etcd's"
-                                    + " proxy in front of a member with --snapshot-format etcd");
-                }
             });
-        } catch (IOException failed) {
-            String why = String.valueOf(failed.getMessage());
-            boolean isLoggedIn = failed.getCause() instanceof StatusRuntimeException;
-            if (isLoggedIn || !WITHOUT_MAJORITY.matcher(why).find()) {
-                throw failed;
-            }
-            throw new CommandFailed("no backup was saved: " + why
-                    + "; a log-in needs a majority of the members. Without one, " + fromDirectory());
+        }
+        if (format == FileFormat.lockstep && firstByte == 0) {
+            console()
+                    .note(from
+                            + " has sent etcd's format, which has no stamps, sites or shared prefixes: it is an etcd, or etcd's"
+                            + " proxy in front of a member with --snapshot-format etcd");
         }
     }
 
-    /** Notes the first byte that passes. It is 0 in a file of etcd, and a letter in a backup. */
-    private static final class FirstByte extends FilterOutputStream {
-        int value = -1;
-
+    /** Sets {@link #firstByte}. */
+    private final class FirstByte extends FilterOutputStream {
         FirstByte(OutputStream out) {
             super(out);
         }
 
         @Override
         public void write(byte[] bytes, int from, int length) throws IOException {
-            value = value < 0 && length > 0 ? Byte.toUnsignedInt(bytes[from]) : value;
+            firstByte = firstByte < 0 && length > 0 ? Byte.toUnsignedInt(bytes[from]) : firstByte;
             out.write(bytes, from, length);
         }
     }
 
-    /**
-     * Chooses the member before any byte is written, because a pipe can't take back half a backup. If no member
-     * answers, the first is asked anyway, so that its failure is reported.
-     */
-    private Endpoint firstThatAnswers(KvClient client, List<Endpoint> endpoints) {
-        for (Endpoint member : endpoints) {
-            try {
-                StatusResponse status =
-                        InterruptibleWait.await(client.maintenance().status(member));
-                String corrupt =
-                        "memberID:" + Long.toUnsignedString(status.getHeader().getMemberId()) + " alarm:CORRUPT ";
-                if (!status.getErrorsList().contains(corrupt)) {
-                    return member;
-                }
-                console().note("skipping " + member + ": it has the alarm CORRUPT");
-            } catch (ClientException failed) {
-                if (ErrorExplainer.isAuthFailure(failed)) {
-                    return member;
-                }
-                console().note("skipping " + member + ": " + failed.reason());
-            }
-        }
-        return endpoints.get(0);
-    }
-
-    private static boolean hasLeader(KvClient client, Endpoint member) {
-        try {
-            return InterruptibleWait.await(client.maintenance().status(member)).getLeader() != 0;
-        } catch (ClientException failed) {
-            return false;
-        }
-    }
-
-    private String fromDirectory() {
-        return "stop the member and run \"kv snapshot save " + ShellQuoting.of(RawArgumentBytes.of(file))
-                + " --data-dir DIR\" on its machine (docs/operate/recovery.md)";
+    private String adviceIfCutOff() {
+        return "; if no member can prove that it is up to date, --consistency stale saves a copy that may lack"
+                + " acknowledged writes"
+                + (connection.logInUser(console()).isEmpty()
+                        ? ""
+                        : ". If the log-in fails for lack of a majority, stop a member and run \"kv snapshot save "
+                                + ShellQuoting.of(RawArgumentBytes.of(file)) + " --data-dir DIR\" on its machine");
     }
 
     private static CommandFailed notSaved(IOException why) {

@@ -9,11 +9,16 @@ public interface MemberMaintenance {
     CompletableFuture<Void> compactFiles();
 
     /**
-     * Starts a backup of this member's state. The caller must close it.
+     * Starts a backup of this member's state, which the caller knows to be up to date. The caller must close it.
      *
      * @param forEtcdsClient whether it may have etcd's format, if the settings ask for that
      */
     CompletableFuture<BackupChunkSource> openBackup(boolean forEtcdsClient);
+
+    /** Like {@link #openBackup}, but the backup records that it may lack acknowledged writes. */
+    default CompletableFuture<BackupChunkSource> openStaleBackup(boolean forEtcdsClient) {
+        return openBackup(forEtcdsClient);
+    }
 
     /**
      * Transfers leadership to another member; completes once that member leads.

@@ -44,7 +44,6 @@ final class BackgroundTasksStage {
                 maintenanceTasks.defragmenter,
                 transfers,
                 backups,
-                replication.gate,
                 context.logLevel(),
                 clocks,
                 migrator,

@@ -91,9 +91,6 @@ final class BackupCheckpoints implements AutoCloseable {
     }
 
     private BackupChunkSource make(boolean confirmed, boolean forEtcdsClient) {
-        if (!confirmed) {
-            LOG.warn("the backup that starts now {}", CheckpointBackup.UNCONFIRMED);
-        }
         Path checkpoint = directory.resolve(Integer.toString(made.incrementAndGet()));
         try {
             PosixFiles.createRestrictedDirectories(directory);

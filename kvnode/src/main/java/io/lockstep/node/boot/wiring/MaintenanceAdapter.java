@@ -6,10 +6,8 @@ import io.lockstep.node.raft.group.BackgroundLogMigrator;
 import io.lockstep.node.rpc.BackupChunkSource;
 import io.lockstep.node.rpc.MemberMaintenance;
 import io.lockstep.node.serve.members.LeadershipTransfers;
-import io.lockstep.node.serve.read.ReadGate;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Passes operators' maintenance requests on to the parts that serve them. */
@@ -17,15 +15,11 @@ record MaintenanceAdapter(
         Defragmenter defragmenter,
         LeadershipTransfers transfers,
         BackupCheckpoints backups,
-        ReadGate gate,
         Consumer<String> logLevel,
         ClockSkewMonitor clocks,
         BackgroundLogMigrator migrator,
         Optional<Archiver> archiver)
         implements MemberMaintenance {
-    /** How long a backup waits until this member is known to be up to date. Without a majority it is made anyway. */
-    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(3);
-
     @Override
     public CompletableFuture<Void> compactFiles() {
         return defragmenter.compactFiles();
@@ -33,9 +27,12 @@ record MaintenanceAdapter(
 
     @Override
     public CompletableFuture<BackupChunkSource> openBackup(boolean forEtcdsClient) {
-        return gate.awaitCluster(System.nanoTime() + CATCH_UP_NANOS)
-                .handle((index, failure) -> failure == null)
-                .thenCompose(confirmed -> backups.open(confirmed, forEtcdsClient));
+        return backups.open(true, forEtcdsClient);
+    }
+
+    @Override
+    public CompletableFuture<BackupChunkSource> openStaleBackup(boolean forEtcdsClient) {
+        return backups.open(false, forEtcdsClient);
     }
 
     @Override

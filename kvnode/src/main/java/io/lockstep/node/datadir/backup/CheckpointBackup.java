@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class CheckpointBackup {
     /** The warning for a backup whose member could not confirm with a majority that it was up to date. */
     public static final String UNCONFIRMED =
-            "may lack acknowledged writes, since its member was busy or could not reach a majority: to back up everything in a member's log, stop it and run \"kv snapshot save FILE --data-dir DIR\"";
+            "may lack acknowledged writes, because its member had not confirmed that it was up to date";
 
     private CheckpointBackup() {}
 

@@ -12,12 +12,13 @@ import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.rpc.BackupChunkSource;
-import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.MemberMaintenance;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.kv.BackpressuredStreamSender;
+import io.lockstep.node.rpc.kv.ReadExecutor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -39,14 +40,14 @@ public final class SnapshotService {
     /** A backup keeps old files of the state on disk, so only two run at a time. */
     private static final BudgetLimits LIMITS = new BudgetLimits(2, 64, Duration.ofSeconds(60));
 
-    private final Function<Boolean, CompletableFuture<BackupChunkSource>> backups;
+    private final Function<StreamCall<?>, CompletableFuture<BackupChunkSource>> backups;
     private final Executor readPool;
     private final String storageVersion;
     private final Budget running;
 
-    /** @param backups opens a new backup for each stream. It is told whether the client is one of etcd's, and can't be Lockstep's */
+    /** @param backups opens a new backup for each stream, usually with {@link #openCurrent} */
     public SnapshotService(
-            Function<Boolean, CompletableFuture<BackupChunkSource>> backups,
+            Function<StreamCall<?>, CompletableFuture<BackupChunkSource>> backups,
             Executor readPool,
             AdmissionControl admission,
             EtcdApiVersion version) {
@@ -56,6 +57,19 @@ public final class SnapshotService {
         this.readPool = readPool;
     }
 
+    /**
+     * Opens a backup once this member could serve a read of keys. Unlike in etcd, a partitioned member or standby thus
+     * makes no backup, which would replace a newer one. The call's metadata can ask for a weaker consistency.
+     */
+    public static CompletableFuture<BackupChunkSource> openCurrent(
+            StreamCall<?> call, ReadExecutor reads, MemberMaintenance member) {
+        // Lockstep's released clients don't name themselves, and they must never get less than a full backup.
+        boolean forEtcdsClient = !call.opened().isFromGrpcJava();
+        return reads.awaitKeys(call.beginRequest())
+                .thenCompose(isCurrent ->
+                        isCurrent ? member.openBackup(forEtcdsClient) : member.openStaleBackup(forEtcdsClient));
+    }
+
     public List<RpcDefinition> rpcs() {
         return List.of(new StreamRpc<>(
                 MaintenanceGrpc.getSnapshotMethod(), ROOT, json("maintenance/snapshot"), 1, Sending::new));
@@ -63,16 +77,16 @@ public final class SnapshotService {
 
     private final class Sending implements StreamListener<SnapshotRequest> {
         private final BackpressuredStreamSender<SnapshotResponse> sender;
-        private final RpcCall stream;
+        private final StreamCall<SnapshotResponse> call;
 
         Sending(StreamCall<SnapshotResponse> call) {
-            this.stream = call.opened();
+            this.call = call;
             this.sender = new BackpressuredStreamSender<>(call, readPool, PIECES_A_TURN);
         }
 
         @Override
         public CompletableFuture<?> onRequest(SnapshotRequest request) {
-            sender.sendFrom(stream.awaitPermit(running, 1).thenCompose(permit -> open(permit, stream)));
+            sender.sendFrom(call.opened().awaitPermit(running, 1).thenCompose(permit -> open(permit, call)));
             return StreamRpc.DONE;
         }
 
@@ -84,13 +98,13 @@ public final class SnapshotService {
         @Override
         public void onEnd() {
             sender.onEnd();
-            stream.cancel();
+            call.opened().cancel();
         }
     }
 
-    private CompletableFuture<Pieces> open(Budget.Permit permit, RpcCall stream) {
-        // Lockstep's released clients don't name themselves, and they must never get less than a full backup.
-        return backups.apply(!stream.isFromGrpcJava())
+    private CompletableFuture<Pieces> open(Budget.Permit permit, StreamCall<?> call) {
+        return CompletableFuture.completedFuture(call)
+                .thenCompose(backups) // a refusal that is thrown must release the permit too
                 .thenApply(backup -> new Pieces(backup, permit, storageVersion))
                 .whenComplete((pieces, failure) -> {
                     if (failure != null) {

@@ -84,6 +84,15 @@ public final class ReadExecutor {
         });
     }
 
+    /**
+     * Waits and fails as a read of keys does, with the consistency of the call's metadata. The result is whether that
+     * consistency is linearizable.
+     */
+    public CompletableFuture<Boolean> awaitKeys(RpcCall call) {
+        ReadConsistency consistency = ReadConsistency.of(RangeRequest.getDefaultInstance(), call.consistency());
+        return read(call, consistency, Cost.POINT, (view, header) -> consistency.isLinearizable());
+    }
+
     /** Reads keys or leases linearizably. At a standby, that includes the writes which its source has acknowledged. */
     public <R> CompletableFuture<R> linearizable(RpcCall call, Cost cost, Body<R> body) {
         return task(call, ReadConsistency.LINEARIZABLE, cost, body).run();

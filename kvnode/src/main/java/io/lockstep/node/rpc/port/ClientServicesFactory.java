@@ -78,7 +78,7 @@ public final class ClientServicesFactory {
                         new ElectionService(queues, node.watches(), headers, authorization).rpcs(),
                         new MaintenanceService(node, reads, writes).rpcs(),
                         new SnapshotService(
-                                        node.maintenance()::openBackup,
+                                        call -> SnapshotService.openCurrent(call, reads, node.maintenance()),
                                         readPool,
                                         node.admission(),
                                         node.status().etcdVersion())

@@ -131,7 +131,7 @@ public final class FollowRequestRules {
                 here.record().getRole() == Role.SUPERSEDED || (here.leads() && source.epoch() > here.epoch());
         return isReplaced && here.sharesTimelineWith(source)
                 ? SuggestedCliCommands.recover(here.site(), source.site()) + " makes that one skip revisions first"
-                : "wait until that one is ahead, or save this site's data with \"kv snapshot save\", and start it"
+                : "wait until that one is ahead, or save this site's data with \"kv snapshot save FILE --consistency stale\", and start it"
                         + " again with empty data directories";
     }
 

@@ -152,7 +152,7 @@ public final class PromotionRules {
         if (itsRevision > MAX_START) {
             throw RemoteSiteDescriptions.refusal(
                     "revision " + itsRevision + " is too high to overtake: save that site's data with"
-                            + " \"kv snapshot save\", and start it again with empty data directories");
+                            + " \"kv snapshot save FILE --consistency stale\", and start it again with empty data directories");
         }
         if (here.leads() && isCopy(here)) {
             throw RemoteSiteDescriptions.refusal(
