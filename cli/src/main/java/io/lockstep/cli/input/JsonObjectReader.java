@@ -148,7 +148,8 @@ public final class JsonObjectReader {
     }
 
     private static IllegalArgumentException cutOff() {
-        return new IllegalArgumentException("the file is cut off in the middle of an object");
+        return new IllegalArgumentException(
+                "the file is cut off in the middle of an object: the export has failed here, or the copy is incomplete");
     }
 
     private IllegalArgumentException unexpected(String wanted) {

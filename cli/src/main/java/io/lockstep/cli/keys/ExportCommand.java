@@ -9,6 +9,7 @@ import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.OutputFile;
 import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.ExportedKey;
+import io.lockstep.cli.output.JsonLinesStream;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.scan.LeaseLookup;
@@ -22,10 +23,8 @@ import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,24 +65,8 @@ final class ExportCommand extends ClientCommand {
     @Option(names = "--prefix", hidden = true)
     boolean isPrefix;
 
-    private boolean hasBegun;
-
     ExportCommand(Console console) {
         super(console);
-    }
-
-    @Override
-    public Integer call() throws IOException {
-        try {
-            return super.call();
-        } catch (CommandFailed failed) {
-            if (!hasBegun
-                    && !console().terminal()
-                    && OutputFile.ofText(RawArgumentBytes.text(file), console()).isStandardOutput()) {
-                markIncomplete(console().out());
-            }
-            throw failed;
-        }
     }
 
     @Override
@@ -107,7 +90,6 @@ final class ExportCommand extends ClientCommand {
             throw new CommandFailed("no key has the prefix " + RawArgumentBytes.quoted(prefix) + ", so "
                     + RawArgumentBytes.text(file) + " stays as it is: check the prefix, or delete the file");
         }
-        hasBegun = true;
         try {
             target.write(
                     stream -> write(client, new PagedKeyReader(client, revision, range), counted.getCount(), stream));
@@ -130,24 +112,16 @@ final class ExportCommand extends ClientCommand {
     }
 
     private void write(KvClient client, PagedKeyReader reader, long total, OutputStream stream) throws IOException {
+        JsonLinesStream export = new JsonLinesStream(stream);
         try (ProgressIndicator progress = ProgressIndicator.of(console(), "exporting")) {
             long done = 0;
             for (List<KeyValue> page = reader.next(); !page.isEmpty(); page = reader.next()) {
-                lines(client, page, reader.revision()).writeTo(stream);
+                lines(client, page, reader.revision()).writeTo(export);
                 done += page.size();
                 progress.count(done, total, "keys");
             }
-        } catch (ClientException failed) {
-            markIncomplete(stream);
-            throw failed;
         }
-    }
-
-    /** An import that reads from a pipe can't see the exit code, so the failure is written into the stream. */
-    private static void markIncomplete(OutputStream stream) throws IOException {
-        stream.write(
-                ("{\"" + ExportReader.INCOMPLETE + "\":\"the export has failed\"}\n").getBytes(StandardCharsets.UTF_8));
-        stream.flush();
+        export.finish();
     }
 
     private OutputBuffer lines(KvClient client, List<KeyValue> page, long revision) {
@@ -159,15 +133,14 @@ final class ExportCommand extends ClientCommand {
                         .distinct()
                         .toList(),
                 revision);
+        // The TTL of a lease that has ended is unknown. If the lease ended during the export, its keys are gone, and
+        // may
+        // expire at once. But an earlier revision is exported to bring its keys back, so the user must choose a TTL.
+        long ttlIfEnded = read.revision > 0 ? 0 : 1;
         OutputBuffer lines = console().buffer();
         for (KeyValue key : page) {
-            // A lease that has ended since the exported revision has no TTL, so it is exported with a TTL of one
-            // second.
-            long ttl = key.getLease() == 0
-                    ? 0
-                    : Math.max(
-                            1,
-                            Objects.requireNonNull(leases.get(key.getLease())).getGrantedTTL());
+            LeaseTimeToLiveResponse lease = leases.get(key.getLease());
+            long ttl = lease == null ? 0 : Math.max(ttlIfEnded, lease.getGrantedTTL());
             new ExportedKey(key.getKey(), key.getValue(), key.getLease(), ttl).print(lines);
         }
         return lines;

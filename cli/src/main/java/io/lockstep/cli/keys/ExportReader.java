@@ -12,9 +12,6 @@ import java.util.Optional;
 
 /** Reads the keys of a {@code kv export} file one by one. It accepts the encodings and line ends of Windows too. */
 final class ExportReader {
-    /** The field that marks the last line of a failed export. */
-    static final String INCOMPLETE = "incomplete";
-
     /** The longest lease that a server grants. */
     private static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
@@ -40,7 +37,8 @@ final class ExportReader {
     }
 
     private ExportedKey key(JsonFields fields) {
-        require(fields.bytes(INCOMPLETE).isEmpty(), "the export has failed here, and lacks keys; export again");
+        // Releases up to 0.8.0 end a failed export with this field.
+        require(fields.bytes("incomplete").isEmpty(), "the export has failed here, and lacks keys; export again");
         ByteString key = fields.bytes("key").orElse(ByteString.EMPTY);
         Optional<ByteString> value = fields.bytes("value");
         long lease = fields.number("lease", 16);
@@ -50,7 +48,8 @@ final class ExportReader {
         require(value.isPresent(), "\"value\" is missing; write \"\" for an empty one");
         require(
                 (lease == 0) == (ttl == 0),
-                "\"lease\" and \"ttl\" belong together; remove both for a key that never expires");
+                "\"lease\" and \"ttl\" belong together; add the \"ttl\" in seconds if the lease had ended before the"
+                        + " export, or remove both for a key that never expires");
         require(ttl <= MAX_TTL_SECONDS, "\"ttl\" is " + ttl + "; it may be " + MAX_TTL_SECONDS + " seconds at most");
         if (!key.startsWith(prefix)) {
             throw new IllegalArgumentException(

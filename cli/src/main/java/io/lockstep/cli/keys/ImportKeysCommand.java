@@ -115,6 +115,9 @@ final class ImportKeysCommand extends ClientCommand {
                     reader,
                     progress,
                     key -> check.add(ImportBatchWriter.planned(key, name() + ": line " + reader.line())));
+            if (validation.keys() == 0 && input.fromStart().read() < 0) {
+                throw new IllegalArgumentException("it is empty, as after an export that has failed; export again");
+            }
             check.finish();
             return validation;
         } catch (IllegalArgumentException wrong) {

@@ -58,6 +58,10 @@ public final class OutputBuffer {
 
     public void writeTo(OutputStream out) throws IOException {
         bytes.writeTo(out);
+        flush(out);
+    }
+
+    static void flush(OutputStream out) throws IOException {
         out.flush();
         // A PrintStream does not throw when a write fails.
         if (out instanceof PrintStream stream && stream.checkError()) {

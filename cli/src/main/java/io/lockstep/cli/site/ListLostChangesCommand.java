@@ -5,6 +5,7 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.OtherSiteOptions;
 import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.JsonLinesStream;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SharedPrefixPrinter;
 import io.lockstep.cli.output.SitePrinter;
@@ -15,6 +16,8 @@ import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.SiteStatus.Role;
 import io.lockstep.client.Sites.Comparison;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -127,8 +130,15 @@ final class ListLostChangesCommand extends ClientCommand {
     }
 
     private int list(KvClient client, long shared, Optional<KvClient> leads) {
-        LostChangesExporter.Written list =
-                LostChangesExporter.write(client, shared, leads, console().out());
+        JsonLinesStream lines = new JsonLinesStream(console().out());
+        LostChangesExporter.Written list = LostChangesExporter.write(client, shared, leads, lines);
+        try {
+            if (list.changes() > 0) {
+                lines.finish();
+            }
+        } catch (IOException closed) {
+            throw new UncheckedIOException(closed);
+        }
         if (list.compacted() > 0) {
             note(
                     "history up to revision " + SitePrinter.number(list.compacted())
