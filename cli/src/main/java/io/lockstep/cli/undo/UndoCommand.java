@@ -49,8 +49,8 @@ import picocli.CommandLine.Parameters;
                 "Gives keys the values that they had at an earlier time or revision. It shows the changes, and asks first.",
         footer = {
             "",
-            "A key that changes after it was shown is not overwritten, and the exit code is then 1. Keys with a lease are"
-                    + " listed and left out. Up to 128 keys and 1.5 MB are written in one transaction. After an"
+            "A key that changes after it was shown is not overwritten, and keys with a lease are listed and left out. In"
+                    + " both cases the exit code is 1. Up to 128 keys and 1.5 MB are written in one transaction. After an"
                     + " interruption, run the command again.",
             "",
             "Examples:",
@@ -171,7 +171,7 @@ final class UndoCommand extends ClientCommand {
             throw new CommandFailed("the undo is incomplete: its temporary file in "
                     + System.getProperty("java.io.tmpdir") + " failed: " + ExceptionMessages.of(failed));
         }
-        return kept == 0 ? CommandFailed.DONE : CommandFailed.FAILED;
+        return kept + skipped == 0 ? CommandFailed.DONE : CommandFailed.FAILED;
     }
 
     private static ResponseHeader newest(KvClient client, KeyRange range) {
@@ -304,7 +304,9 @@ final class UndoCommand extends ClientCommand {
 
     private void explain(SpooledUndoWrites writes, long shown) {
         if (skipped > 0 && !archive.isGiven()) {
-            console().note("to bring back such a key, with a lease: kv export KEY --rev " + before + " | kv import");
+            console()
+                    .note("to bring back a skipped key for a time of your choice: kv get KEY --rev " + before
+                            + " --raw | kv put KEY --ttl TIME; to remove one that is new: kv del KEY");
         }
         if (writes.written() > 0) {
             console().note("the values from before this undo are those of revision " + shown);

@@ -140,7 +140,7 @@ final class UndoTest {
                         "delete app/new  # now 1 of revision " + (good + 3),
                         "skip app/session  # it has a lease",
                         "3 keys written, 1 key with a lease left out");
-        assertThat(result.exitCode()).isZero();
+        assertThat(result.exitCode()).isOne();
         assertThat(stored()).containsExactly("changed=old\n", "deleted=old\n", "same=old\n", "session=1");
         assertThat(undo("app/ --prefix --yes --to " + good).out()).contains("0 keys written");
         assertThat(revision()).as("one transaction").isEqualTo(good + 6);
@@ -160,6 +160,26 @@ final class UndoTest {
                 .contains("skip app/k-lock  # it had a lease", "keep app/k1001  # changed again, now later");
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(stored()).containsExactly("k1000=old", "k1001=later", "other=later", "stays=1");
+    }
+
+    @Test
+    void keyWhoseLeaseHasEnded_returnsOnlyWithTheTtlThatTheUserGives() {
+        KvRun kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0)), Path.of("."));
+        String key = app + "token";
+        long lease = client.leases().grant(3600, 0).join().getID();
+        kv.run("put", key, "secret", "--lease", Long.toHexString(lease));
+        String good = Long.toString(revision());
+        client.leases().revoke(lease).join();
+
+        KvRun.Result result = undo("app/ --prefix --yes --to " + good);
+
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.err()).contains("kv get KEY --rev " + good + " --raw | kv put KEY --ttl TIME");
+        assertThat(kv.runWithInput(kv.run("export", key, "--rev", good).out(), "import")
+                        .err())
+                .contains("nothing was written", "add the \"ttl\"");
+        kv.runWithInput(kv.run("get", key, "--rev", good, "--raw").out(), "put", key, "--ttl", "720h");
+        assertThat(kv.run("export", key).out()).contains("\"secret\"", "\"ttl\":2592000");
     }
 
     @Test
