@@ -5,9 +5,9 @@ import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.OutputBuffer;
-import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.RangeOptions;
 import io.lockstep.cli.usage.RawArgumentBytes;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  kv del greeting",
             "  kv del user/ --prefix --prev-kv        deletes and prints all keys with the prefix user/",
-            "  kv del a c                             the keys from a up to c, excluding c"
+            "  kv del a c --range                     the keys from a up to c, excluding c"
         })
 final class DelCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first key of the range.")
@@ -42,7 +42,8 @@ final class DelCommand extends ClientCommand {
 
     @Option(
             names = "--range",
-            description = "Treat KEY and END as a range. They always are; the option is for etcdctl's scripts.")
+            description =
+                    "Delete from KEY up to END at once. Without it, a terminal shows a warning, and the command waits 2 s.")
     boolean range;
 
     @Option(names = "--prev-kv", description = "Also print the deleted keys and their values.")
@@ -65,6 +66,9 @@ final class DelCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, OutputBuffer out) {
+        if (end != null && !range && (console().terminal() || console().isInteractive())) {
+            warnAndWait(end);
+        }
         ack.checkServer(client, console());
         DeleteRangeResponse answer = InterruptibleWait.await(client.raw().delete(request()));
         if (answer.getHeader().hasRevisionKnown() && output.format == Format.simple) {
@@ -76,13 +80,21 @@ final class DelCommand extends ClientCommand {
         return AckOption.report(answer.getHeader(), client, console());
     }
 
-    private void explain(KvClient client, long deleted) {
-        if (end != null && !range && console().terminal()) {
+    /** As etcdctl does, because the user may have meant two keys. A script has nobody who could interrupt it. */
+    private void warnAndWait(String rangeEnd) {
+        try (ProgressIndicator unused = ProgressIndicator.paused(console())) {
             console()
-                    .note("kv: two keys are a range: deleted " + SitePrinter.number(deleted) + " from "
-                            + RawArgumentBytes.quoted(key) + " up to " + RawArgumentBytes.quoted(end)
-                            + ", which itself stays. For separate keys, run kv del for each");
-        } else if (deleted == 0 && keys.isSingle(end)) {
+                    .note("kv: two keys are a range: all keys from " + RawArgumentBytes.quoted(key) + " up to "
+                            + RawArgumentBytes.quoted(rangeEnd)
+                            + " will be deleted in 2 s. Press Ctrl-C to cancel; --range avoids the delay");
+            Thread.sleep(2_000);
+        } catch (InterruptedException cancelled) {
+            throw InterruptibleWait.interrupted();
+        }
+    }
+
+    private void explain(KvClient client, long deleted) {
+        if (deleted == 0 && keys.isSingle(end)) {
             new MissingPrefixFlagHint(client, console()).ofKey(key);
         } else if (deleted == 0 && keys.prefix) {
             new MissingPrefixFlagHint(client, console()).ofPrefix(key);

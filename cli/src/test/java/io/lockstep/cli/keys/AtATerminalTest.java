@@ -2,10 +2,14 @@ package io.lockstep.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.cli.Kv;
 import io.lockstep.cli.KvRun;
+import io.lockstep.cli.command.Console;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -84,7 +88,7 @@ final class AtATerminalTest {
                 "ls shop/* | * is not a wildcard",
                 "du shop/* | * is not a wildcard",
                 "get x y | a second word is the end of a range",
-                "del x y | two keys are a range: deleted 0 from \"x\" up to \"y\""
+                "del x y | all keys from \"x\" up to \"y\" will be deleted in 2 s"
             })
     void nearMiss_isExplainedToAPersonOnly(String line, String note) {
         KvRun.Result ofScript = run(false, line);
@@ -95,6 +99,30 @@ final class AtATerminalTest {
             assertThat(shown.out()).isEqualTo(ofScript.out());
             assertThat(shown.exitCode()).isZero();
         });
+    }
+
+    @Test
+    void del_ofTwoKeys_canBeInterruptedBeforeItDeletes() {
+        ByteArrayOutputStream interrupting = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int from, int length) {
+                if (size() == 0) {
+                    Thread.currentThread().interrupt();
+                }
+                super.write(bytes, from, length);
+            }
+        };
+        PrintStream shown = new PrintStream(interrupting, true, StandardCharsets.UTF_8);
+        Map<String, String> environment = Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0));
+
+        int exitCode = Kv.run(
+                new String[] {"del", "a", "z"},
+                new Console(InputStream.nullInputStream(), shown, shown, environment, Path.of("."), true));
+
+        assertThat(Thread.interrupted()).as("it has waited").isFalse();
+        assertThat(exitCode).isNotZero();
+        assertThat(run(false, "get top").out()).isEqualTo("top\n1\n");
+        assertThat(run(true, "del x y --range").err()).isEmpty();
     }
 
     @Test
@@ -139,5 +167,12 @@ final class AtATerminalTest {
         assertThat(run(false, new ByteArrayInputStream(piped), "import").exitCode())
                 .isNotZero();
         assertThat(run(true, "export shop/ --rev 999999").out()).isEmpty();
+    }
+
+    @Test
+    void export_ofNoKeys_isImported() {
+        byte[] piped = run(false, "export none/").out().getBytes(StandardCharsets.UTF_8);
+
+        assertThat(run(false, new ByteArrayInputStream(piped), "import").out()).isEqualTo("imported 0 keys\n");
     }
 }
