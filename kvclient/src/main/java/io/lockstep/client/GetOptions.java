@@ -82,7 +82,7 @@ public final class GetOptions {
         return with(template.toBuilder().setSortTarget(target).setSortOrder(order));
     }
 
-    /** Leaves out the values. */
+    /** Leaves out the values and the leases. */
     public GetOptions keysOnly() {
         return with(template.toBuilder().setKeysOnly(true));
     }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
-import io.lockstep.api.AuthRoleGetRequest;
-import io.lockstep.api.AuthRoleGetResponse;
 import io.lockstep.api.AuthStatusRequest;
 import io.lockstep.api.AuthenticateRequest;
 import io.lockstep.api.AuthenticateResponse;
@@ -74,7 +72,6 @@ class AuthDifferentialTest {
         String line = step + " -> " + expected;
         boolean same = Revisions.comparable(expected, 0).equals(Revisions.comparable(actual, 0))
                 || isUserWithoutPassword(expected, actual)
-                || (step.request() instanceof AuthRoleGetRequest get && listsGrantsOfRoot(get, expected, actual))
                 || (step.request() instanceof AuthStatusRequest && isAnsweredDespiteItsToken(expected, actual))
                 || (AuthSteps.readsNothing(step.request()) && isNothing(expected) && isNothing(actual));
         if (!same && step.request() instanceof AuthenticateRequest && !again) {
@@ -109,15 +106,6 @@ class AuthDifferentialTest {
                         && given.message() instanceof RangeResponse range
                         && range.getKvsCount() == 0
                         && range.getCount() == 0);
-    }
-
-    /** etcd 3.7 hides what the role root was granted. Lockstep lists it, as etcd 3.5 does. */
-    private static boolean listsGrantsOfRoot(AuthRoleGetRequest request, Answer expected, Answer actual) {
-        return request.getRole().equals("root")
-                && expected instanceof Answer.Given
-                && actual instanceof Answer.Given given
-                && given.message() instanceof AuthRoleGetResponse role
-                && role.getPermCount() > 0;
     }
 
     /** Anybody may ask whether auth is on. Only etcd refuses a caller who also sends an invalid token. */

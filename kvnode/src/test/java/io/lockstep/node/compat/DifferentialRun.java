@@ -114,9 +114,6 @@ final class DifferentialRun {
 
     /** Empty if the oracle was not asked: see {@link AllowedDifferences}. */
     private Optional<Exchange> exchange(Message request, long oracleBase, long subjectBase) {
-        if (allowed.isOnlyForOlderEtcd(request)) {
-            return Optional.empty();
-        }
         CompletableFuture<Answer> fromSubject = subject.ask(Revisions.absolute(request, subjectBase));
         // What the subject refuses by design the oracle must not do; anything else both do at once.
         if (AllowedDifferences.mayRefuseByDesign(request) && allowed.refusesByDesign(request, fromSubject.join())) {

@@ -3,10 +3,8 @@ package io.lockstep.node.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
-import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.fixtures.EtcdBinary;
@@ -29,8 +27,6 @@ class DifferentialTest {
     /** Fewer, as defragmenting takes its time. */
     private static final int UPKEEP_SEEDS = Integer.getInteger("differential.upkeepSeeds", 12);
 
-    private static final int OLD_ETCD_SEEDS = 5;
-
     private static final int FIRST_SEED = Integer.getInteger("differential.firstSeed", 1);
     private static final int STEPS_PER_SEED = 400;
     /** After so many seeds that differ the rest would hardly tell more. */
@@ -38,32 +34,26 @@ class DifferentialTest {
 
     @Test
     void randomSteps_sentToBoth_areAnsweredTheSame() {
-        compare(Series.V3_7, "keys", SEEDS, StepGenerator::ofKeys);
+        compare("keys", SEEDS, StepGenerator::ofKeys);
     }
 
     @Test
     void randomStepsWithLeases_sentToBoth_areAnsweredTheSame() {
-        compare(Series.V3_7, "leases", LEASE_SEEDS, StepGenerator::ofLeases);
+        compare("leases", LEASE_SEEDS, StepGenerator::ofLeases);
     }
 
     @Test
     void randomCallsOfOperators_sentToBoth_areAnsweredTheSame() {
-        compare(Series.V3_7, "upkeep", UPKEEP_SEEDS, StepGenerator::ofUpkeep);
+        compare("upkeep", UPKEEP_SEEDS, StepGenerator::ofUpkeep);
     }
 
-    /** Programs that were written for etcd 3.5 must get its answers too. */
-    @Test
-    void randomStepsWithLeases_sentToEtcd35_areAnsweredTheSame() {
-        compare(Series.V3_5, "leases", OLD_ETCD_SEEDS, StepGenerator::ofLeases);
-    }
-
-    private static void compare(Series series, String what, int seeds, LongFunction<StepGenerator> generators) {
-        Path etcd = EtcdBinary.orSkip(series);
+    private static void compare(String what, int seeds, LongFunction<StepGenerator> generators) {
+        Path etcd = EtcdBinary.orSkip(Series.V3_7);
         try (Server subject = Servers.startSubject();
                 Server oracle = EtcdServer.start(etcd);
                 Connection oracleConnection = oracle.connect();
                 Connection subjectConnection = subject.connect()) {
-            AllowedDifferences allowed = AllowedDifferences.of(series);
+            AllowedDifferences allowed = AllowedDifferences.intended();
             DifferentialRun run = new DifferentialRun(oracleConnection, subjectConnection, allowed, generators);
             List<String> mismatches = new ArrayList<>();
             for (int seed = FIRST_SEED; seed < FIRST_SEED + seeds && mismatches.size() < MAX_MISMATCHES; seed++) {
@@ -74,26 +64,6 @@ class DifferentialTest {
                     what, subject.label(), oracle.label(), run.coverage().total(), allowed.met(), run.coverage());
             assertThat(mismatches).as("\n" + String.join("\n", mismatches)).isEmpty();
             assertThat(run.coverage().total()).isEqualTo(seeds * STEPS_PER_SEED);
-        }
-    }
-
-    /** One such request ends the process of an etcd 3.5, so it can't be among the random ones; what counts is that ours lives on. */
-    @Test
-    void unknownSortTarget_sentToLockstep_leavesItAlive() {
-        try (Server subject = LockstepServer.start();
-                Connection connection = subject.connect()) {
-            RangeRequest.Builder range = Requests.everything().toBuilder().setSortTargetValue(5);
-            for (int order = 0; order < 3; order++) {
-                Answer answer = connection.call(range.setSortOrderValue(order).build());
-                if (order == 0) {
-                    assertThat(answer).isInstanceOf(Answer.Given.class);
-                } else {
-                    assertThat(answer)
-                            .isEqualTo(new Answer.Refused(
-                                    Status.Code.INVALID_ARGUMENT, "etcdserver: invalid sort option"));
-                }
-            }
-            assertThat(connection.call(Requests.everything())).isInstanceOf(Answer.Given.class);
         }
     }
 

@@ -79,9 +79,11 @@ final class MaintenanceCalls {
         return answer;
     }
 
-    /** The text of an alarm ends with a space in etcd 3.5 and in Lockstep, but not in etcd 3.7. */
+    /** Go's protobuf puts one or two spaces between fields, depending on the build. */
     static List<String> errors(StatusResponse status) {
-        return status.getErrorsList().stream().map(String::strip).toList();
+        return status.getErrorsList().stream()
+                .map(error -> error.replace("  ", " "))
+                .toList();
     }
 
     private static long flag(boolean holds) {

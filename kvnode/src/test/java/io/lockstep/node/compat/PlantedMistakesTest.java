@@ -2,7 +2,6 @@ package io.lockstep.node.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.fixtures.EtcdBinary.Series;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -48,7 +47,7 @@ class PlantedMistakesTest {
     @ParameterizedTest
     @EnumSource
     void mistake_plantedInLeasesOfServer_isFound(PlantedLeaseDifference mistake) {
-        find(mistake, mistake::in, AllowedDifferences.of(Series.V3_7), StepGenerator::ofLeases);
+        find(mistake, mistake::in, AllowedDifferences.intended(), StepGenerator::ofLeases);
     }
 
     @ParameterizedTest

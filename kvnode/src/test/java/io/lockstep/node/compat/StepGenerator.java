@@ -184,12 +184,10 @@ final class StepGenerator {
         return range.build();
     }
 
-    private void sort(RangeRequest.Builder range, boolean unknownOrder) {
-        // 3 and 5 are no values of these enums. An unknown target is sent with an unknown order only: with any other
-        // one it ends the
-        // process of an etcd 3.5 (a nil sorter), and then there is nothing to compare with.
-        range.setSortOrderValue(unknownOrder ? 3 : random.nextInt(3))
-                .setSortTargetValue(random.nextInt(unknownOrder ? 6 : 5));
+    private void sort(RangeRequest.Builder range, boolean unknownOption) {
+        // 3 and 5 are no values of these enums.
+        range.setSortOrderValue(random.nextInt(unknownOption ? 4 : 3))
+                .setSortTargetValue(random.nextInt(unknownOption ? 6 : 5));
     }
 
     private void filters(RangeRequest.Builder range) {

@@ -247,7 +247,7 @@ class RpcMethodTableTest {
                         .get();
 
         assertThat(status.getErrorsList())
-                .containsExactly("etcdserver: no leader", "memberID:18446744073709551615 alarm:NOSPACE ");
+                .containsExactly("etcdserver: no leader", "memberID:18446744073709551615 alarm:NOSPACE");
         assertThat(status.getVersion()).isEqualTo("3.7.5");
         assertThat(status.getLockstepVersion()).isEqualTo("0.1.0-test");
         assertThat(status.getDbSize()).isEqualTo(20480);

@@ -242,11 +242,11 @@ public final class AuthService {
 
     private static AuthRoleGetResponse role(AuthRoleGetRequest request, Permissions now, ResponseHeader header) {
         Role role = found(now.role(request.getRole()), KvError.ROLE_NOT_FOUND);
-        // etcd 3.7 lists this permission for root, and etcd 3.5 those that were granted. Programs for both find theirs.
-        boolean isPlainRoot = request.getRole().equals("root") && role.getKeyPermissionCount() == 0;
+        // The role root may do everything, whatever it was granted.
+        boolean isRoot = request.getRole().equals("root");
         return AuthRoleGetResponse.newBuilder()
                 .setHeader(header)
-                .addAllPerm(isPlainRoot ? List.of(ALL_KEYS) : role.getKeyPermissionList())
+                .addAllPerm(isRoot ? List.of(ALL_KEYS) : role.getKeyPermissionList())
                 .build();
     }
 

@@ -44,12 +44,6 @@ final class DowngradeHandler {
             throw new KvException.Rejected(KvError.DOWNGRADE_VERSION_FORMAT);
         }
         String minor = Integer.parseInt(version.group(1)) + "." + Integer.parseInt(version.group(2));
-        // Scripts that were written for Lockstep 0.7.0 or older name this target, and get the answer that they know.
-        if (minor.equals(before(EtcdApiVersion.OF_OLD_RELEASES))) {
-            return DowngradeResponse.newBuilder()
-                    .setVersion(EtcdApiVersion.OF_OLD_RELEASES.text())
-                    .build();
-        }
         if (minor.equals(before(cluster))) {
             return DowngradeResponse.newBuilder()
                     .setVersion(cluster.shortText())

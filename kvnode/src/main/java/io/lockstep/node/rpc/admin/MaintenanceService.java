@@ -146,10 +146,10 @@ public final class MaintenanceService {
         return errors;
     }
 
-    /** Formats an alarm as etcd does: fields that are 0 are omitted, and each field ends with a space. */
+    /** Formats an alarm as etcd does: fields that are 0 are omitted. */
     private static String text(AlarmMember alarm) {
         String member = alarm.getMemberID() == 0 ? "" : "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " ";
-        return alarm.getAlarm() == AlarmType.NONE ? member : member + "alarm:" + alarm.getAlarm() + " ";
+        return alarm.getAlarm() == AlarmType.NONE ? member.strip() : member + "alarm:" + alarm.getAlarm();
     }
 
     private CompletableFuture<HashKVResponse> hashKv(HashKVRequest request, RpcCall call) {

@@ -33,10 +33,10 @@ public final class RequestValidator {
     void range(RangeRequest request) {
         keyGiven(request.getKey());
         refuseIf(request.getMinRevision() < 0, KvError.MIN_REVISION_NEGATIVE);
-        // etcd 3.5 crashes if it does not know the sort target; later releases reject the request.
-        RangeRequest.SortOrder order = request.getSortOrder();
-        boolean sorts = order == RangeRequest.SortOrder.ASCEND || order == RangeRequest.SortOrder.DESCEND;
-        refuseIf(sorts && request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED, KvError.INVALID_SORT_OPTION);
+        refuseIf(
+                request.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
+                        || request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED,
+                KvError.INVALID_SORT_OPTION);
     }
 
     /**
@@ -45,11 +45,6 @@ public final class RequestValidator {
      */
     void rangeStream(RangeRequest request) {
         range(request);
-        RangeRequest.SortOrder order = request.getSortOrder();
-        RangeRequest.SortTarget target = request.getSortTarget();
-        refuseIf(
-                order == RangeRequest.SortOrder.UNRECOGNIZED || target == RangeRequest.SortTarget.UNRECOGNIZED,
-                KvError.INVALID_SORT_OPTION);
         refuseIf(!RangeChunkingRules.isInKeyOrder(request), KvError.STREAM_SORTED);
         refuseIf(RangeChunkingRules.filtersRevisions(request), KvError.STREAM_FILTERED);
     }

@@ -47,15 +47,13 @@ final class KeyCommands {
         return write(put, old, answer);
     }
 
-    /**
-     * Checks a put before any step of its transaction runs. In this case etcd checks the old value before the lease.
-     */
+    /** Checks a put as {@link #put} does, before any step of its transaction runs. */
     void check(PutRequest put) {
         requireKey(put.getKey());
+        requireLease(put.getLease());
         if (put.getIgnoreValue() || put.getIgnoreLease()) {
             requireOldIfKept(put, writer.newest(put.getKey()));
         }
-        requireLease(put.getLease());
     }
 
     /** Executes a put of a transaction, after {@link #check}. */

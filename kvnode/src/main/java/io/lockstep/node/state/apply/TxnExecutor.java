@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The comparisons select a branch of the transaction, and of each nested transaction. The other branches are
  *       ignored.
- *   <li>All puts in the selected branches are validated.
- *   <li>All range reads in the selected branches are validated.
+ *   <li>The puts and range reads in the selected branches are validated, in their order.
  *   <li>The operations are executed, and each sees the changes of the earlier ones.
  * </ol>
  *
@@ -47,20 +46,8 @@ final class TxnExecutor {
 
     /** The response lacks some ranges if the transaction has read too much: see {@link WriteTxnRangeReader#shortage}. */
     TxnResponse execute(TxnPlan plan) {
-        checkPuts(plan);
-        plan.requireReadable(writer.revisions());
+        plan.validate(writer.revisions(), keys::check);
         return run(plan).build();
-    }
-
-    private void checkPuts(TxnPlan plan) {
-        int nestedPlan = 0;
-        for (RequestOp op : plan.ops()) {
-            if (op.hasRequestPut()) {
-                keys.check(op.getRequestPut());
-            } else if (op.hasRequestTxn()) {
-                checkPuts(plan.nested().get(nestedPlan++));
-            }
-        }
     }
 
     private TxnResponse.Builder run(TxnPlan plan) {

@@ -18,9 +18,9 @@ interface KeyValueScan extends AutoCloseable {
         pairs.add(encoded());
     }
 
-    /** Returns the serialised KeyValue at the scan's position, without its value. */
-    default byte[] encodedWithoutValue() {
-        return StoredKeyValue.of(row()).encodedWithoutValue().toByteArray();
+    /** Returns the serialised KeyValue at the scan's position, without its value and its lease. */
+    default byte[] encodedKeyOnly() {
+        return StoredKeyValue.of(row()).encodedKeyOnly();
     }
 
     @Override

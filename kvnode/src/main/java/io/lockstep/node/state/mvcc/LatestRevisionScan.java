@@ -48,23 +48,18 @@ final class LatestRevisionScan implements KeyValueScan {
         }
     }
 
-    /**
-     * Copies only the fields before a large value to the heap. A pair with a lease is copied whole, because its lease
-     * is stored after the value.
-     */
+    /** Copies only the fields before a large value to the heap. */
     @Override
-    public byte[] encodedWithoutValue() {
+    public byte[] encodedKeyOnly() {
         if (head == null) {
             head = new byte[HEAD_BYTES];
         }
         int size = current.copyValue(head);
         if (size <= HEAD_BYTES) {
-            return StoredKeyValue.of(Arrays.copyOf(head, size))
-                    .encodedWithoutValue()
-                    .toByteArray();
+            return StoredKeyValue.of(Arrays.copyOf(head, size)).encodedKeyOnly();
         }
-        int beforeValue = StoredKeyValue.bytesBeforeLastValue(head, size);
-        return beforeValue < 0 ? KeyValueScan.super.encodedWithoutValue() : Arrays.copyOf(head, beforeValue);
+        int beforeValue = StoredKeyValue.bytesBeforeValue(head);
+        return beforeValue < 0 ? KeyValueScan.super.encodedKeyOnly() : Arrays.copyOf(head, beforeValue);
     }
 
     @Override

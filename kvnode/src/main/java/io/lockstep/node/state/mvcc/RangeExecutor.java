@@ -128,7 +128,7 @@ public final class RangeExecutor {
                     budget.keep(held);
                     return seen;
                 }
-                byte[] encoded = keysOnly ? scan.encodedWithoutValue() : scan.encoded();
+                byte[] encoded = keysOnly ? scan.encodedKeyOnly() : scan.encoded();
                 bytes += KEY_BYTES + encoded.length;
                 if (bytes > maxBytes) {
                     return -1;
@@ -208,7 +208,7 @@ public final class RangeExecutor {
 
     /** Adds the scan's current pair, and returns the size that it counts. */
     private static int addPair(List<ByteString> kvs, RangeRequest request, KeyValueScan scan) {
-        byte[] encoded = request.getKeysOnly() ? scan.encodedWithoutValue() : scan.encoded();
+        byte[] encoded = request.getKeysOnly() ? scan.encodedKeyOnly() : scan.encoded();
         kvs.add(UnsafeByteOperations.unsafeWrap(encoded));
         return KEY_BYTES + encoded.length;
     }
@@ -295,8 +295,12 @@ public final class RangeExecutor {
     }
 
     private static ByteString answer(RangeRequest request, byte[] encoded) {
-        return request.getKeysOnly()
+        if (!request.getKeysOnly()) {
+            return UnsafeByteOperations.unsafeWrap(encoded);
+        }
+        // etcd reads the lease only if it needs the value for sorting.
+        return request.getSortTarget() == SortTarget.VALUE
                 ? StoredKeyValue.of(encoded).encodedWithoutValue()
-                : UnsafeByteOperations.unsafeWrap(encoded);
+                : UnsafeByteOperations.unsafeWrap(StoredKeyValue.of(encoded).encodedKeyOnly());
     }
 }

@@ -37,7 +37,7 @@ public final class ReadOnlyTxn {
             throw new IllegalArgumentException("a transaction that may write cannot be executed on a view");
         }
         TxnPlan plan = TxnPlan.of(txn, new VersionedKeyReader(reader, revisions));
-        plan.requireReadable(revisions);
+        plan.validate(revisions, put -> {});
         return plan;
     }
 

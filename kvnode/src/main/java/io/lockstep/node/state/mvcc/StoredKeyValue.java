@@ -35,6 +35,8 @@ public final class StoredKeyValue {
     private long modRevision;
     private long version;
     private long lease;
+    /** The offset after the last field that precedes the value and the lease. */
+    private int keyOnlyEnd;
     /** The offset of the value field, including its tag. It equals {@link #valueEnd} if the value is empty. */
     private int valueFieldStart;
 
@@ -128,25 +130,26 @@ public final class StoredKeyValue {
                 }
                 default -> in.skipField(tag);
             }
+            if (WireFormat.getTagFieldNumber(tag) < KeyValue.VALUE_FIELD_NUMBER) {
+                keyOnlyEnd = in.getTotalBytesRead();
+            }
         }
     }
 
     /**
-     * Finds the value field in the first bytes of a serialised pair whose full size is {@code sizeBytes}.
+     * Measures the key, the revisions and the version, with which a serialised pair begins.
      *
-     * @return the offset of the field, or -1 if it does not start in the head or another field follows it
+     * @param head the pair or its first bytes
+     * @return their size, or -1 if the head ends before they do
      */
-    static int bytesBeforeLastValue(byte[] head, int sizeBytes) {
+    static int bytesBeforeValue(byte[] head) {
         CodedInputStream in = CodedInputStream.newInstance(head);
         try {
-            int fieldStart = 0;
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                if (WireFormat.getTagFieldNumber(tag) == KeyValue.VALUE_FIELD_NUMBER) {
-                    int length = in.readUInt32();
-                    return in.getTotalBytesRead() + length == sizeBytes ? fieldStart : -1;
-                }
                 in.skipField(tag);
-                fieldStart = in.getTotalBytesRead();
+                if (WireFormat.getTagFieldNumber(tag) == KeyValue.VERSION_FIELD_NUMBER) {
+                    return in.getTotalBytesRead();
+                }
             }
             return -1;
         } catch (IOException endOfHead) {
@@ -196,6 +199,11 @@ public final class StoredKeyValue {
     /** Returns the serialised pair without copying it. */
     ByteString encodedString() {
         return UnsafeByteOperations.unsafeWrap(encoded());
+    }
+
+    /** Returns the serialised pair without its value and its lease, as etcd does for {@code keys_only}. */
+    byte[] encodedKeyOnly() {
+        return Arrays.copyOf(encoded, keyOnlyEnd);
     }
 
     /** Returns the serialised pair without its value field. */

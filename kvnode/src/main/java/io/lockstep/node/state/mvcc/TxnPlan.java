@@ -1,5 +1,6 @@
 package io.lockstep.node.state.mvcc;
 
+import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
@@ -8,6 +9,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The branches that a transaction takes. All comparisons on that path, including nested ones, are evaluated against the
@@ -51,14 +53,18 @@ public record TxnPlan(boolean succeeded, List<RequestOp> ops, List<TxnPlan> nest
      * Rejects the transaction if a range on its path names a future or compacted revision. The check precedes all
      * operations, so a range can't name the revision that its own transaction creates. As in etcd, a negative revision
      * is compared like any other number here.
+     *
+     * @param checkPut is called for each put on the path, so that the first faulty operation decides the error
      */
-    public void requireReadable(RevisionBounds revisions) {
+    public void validate(RevisionBounds revisions, Consumer<PutRequest> checkPut) {
         int nestedPlan = 0;
         for (RequestOp op : ops) {
             if (op.hasRequestRange()) {
                 requireReadable(op.getRequestRange(), revisions);
+            } else if (op.hasRequestPut()) {
+                checkPut.accept(op.getRequestPut());
             } else if (op.hasRequestTxn()) {
-                nested.get(nestedPlan++).requireReadable(revisions);
+                nested.get(nestedPlan++).validate(revisions, checkPut);
             }
         }
     }

@@ -394,7 +394,7 @@ class InPlaceOfEtcdTest {
         nodes.start(config("", LONE_MEMBER + "--reported-etcd-version=v3.6.8"));
 
         assertThat(http("http://127.0.0.1:2379/version", ""))
-                .isEqualTo("{\"etcdserver\":\"3.6.8\",\"etcdcluster\":\"3.6.0\"}");
+                .isEqualTo("{\"etcdserver\":\"3.6.8\",\"etcdcluster\":\"3.6.0\",\"storage\":\"3.6.0\"}");
         assertThat(http(API + "maintenance/status", "{}"))
                 .contains("\"version\":\"3.6.8\"", "\"storageVersion\":\"3.6.0\"");
         assertThat(http("http://127.0.0.1:2379/metrics", ""))

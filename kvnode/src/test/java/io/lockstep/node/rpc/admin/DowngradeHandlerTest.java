@@ -22,13 +22,6 @@ class DowngradeHandlerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.4", "3.4.0", "3.4.23", "3.4.0-rc.1"})
-    void validate_targetOfTheOldReleases_isAnsweredAsByThem(String target) {
-        assertThat(answer(DowngradeRequest.DowngradeAction.VALIDATE, target).getVersion())
-                .isEqualTo("3.5.0");
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"", "3", "x", "3.4.0.0", "v3.4"})
     void validate_noVersion_isRefused(String target) {
         assertThatThrownBy(() -> answer(DowngradeRequest.DowngradeAction.VALIDATE, target))
@@ -37,7 +30,7 @@ class DowngradeHandlerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.7", "3.5", "3.3", "4.4", "2.4.0"})
+    @ValueSource(strings = {"3.7", "3.5", "3.4", "3.3", "4.4", "2.4.0"})
     void validate_anotherLevel_isRefused(String target) {
         assertThatThrownBy(() -> answer(DowngradeRequest.DowngradeAction.VALIDATE, target))
                 .hasMessage("etcdserver: invalid downgrade target version");

@@ -155,7 +155,7 @@ class RangeChunkReaderTest {
 
     /** Only the first 512 bytes of a row are copied: keys and values of the sizes around that, with and without a lease behind them. */
     @Test
-    void keysOnly_ofRowsOfAnyShape_lacksNothingButTheValue() {
+    void keysOnly_ofRowsOfAnyShape_lacksNothingButTheValueAndTheLease() {
         long lease = state.grant();
         for (int size = 485; size < 520; size++) {
             for (long attached : List.of(0L, lease)) {
@@ -165,11 +165,11 @@ class RangeChunkReaderTest {
         }
         RangeRequest request = range("k", "n").build();
         List<KeyValue> expected = whole(request).getKvsList().stream()
-                .map(kv -> kv.toBuilder().clearValue().build())
+                .map(kv -> kv.toBuilder().clearValue().clearLease().build())
                 .toList();
         RangeRequest keysOnly = request.toBuilder().setKeysOnly(true).build();
 
-        assertThat(expected).hasSize(KEYS + 140).anyMatch(kv -> kv.getLease() == lease);
+        assertThat(whole(request).getKvsList()).hasSize(KEYS + 140).anyMatch(kv -> kv.getLease() == lease);
         assertThat(whole(keysOnly).getKvsList()).isEqualTo(expected);
         assertThat(merged(chunks(keysOnly, () -> {})).getKvsList()).isEqualTo(expected);
     }

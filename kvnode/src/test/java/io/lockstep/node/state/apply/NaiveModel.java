@@ -282,7 +282,12 @@ final class NaiveModel {
             response.setMore(true);
         }
         for (KeyValue kv : kvs) {
-            response.addKvs(request.getKeysOnly() ? kv.toBuilder().clearValue().build() : kv);
+            KeyValue.Builder shown = kv.toBuilder();
+            if (request.getKeysOnly()) {
+                shown.clearValue()
+                        .setLease(request.getSortTarget() == RangeRequest.SortTarget.VALUE ? kv.getLease() : 0);
+            }
+            response.addKvs(shown);
         }
         return response.build();
     }
@@ -307,8 +312,7 @@ final class NaiveModel {
     private Message txn(TxnRequest txn) {
         Map<TxnRequest, Boolean> ways = new java.util.IdentityHashMap<>();
         decide(txn, ways);
-        checkPuts(txn, ways);
-        checkRanges(txn, ways);
+        check(txn, ways);
         return run(txn, ways).build();
     }
 
@@ -321,29 +325,21 @@ final class NaiveModel {
         taken(txn, ways).stream().filter(RequestOp::hasRequestTxn).forEach(op -> decide(op.getRequestTxn(), ways));
     }
 
-    private void checkPuts(TxnRequest txn, Map<TxnRequest, Boolean> ways) {
+    private void check(TxnRequest txn, Map<TxnRequest, Boolean> ways) {
         for (RequestOp op : taken(txn, ways)) {
             if (op.hasRequestTxn()) {
-                checkPuts(op.getRequestTxn(), ways);
+                check(op.getRequestTxn(), ways);
             } else if (op.hasRequestPut()) {
                 PutRequest put = op.getRequestPut();
                 if (put.getKey().isEmpty()) {
                     throw new Refused(KvError.KEY_NOT_PROVIDED);
                 }
-                if ((put.getIgnoreValue() || put.getIgnoreLease()) && !working.containsKey(put.getKey())) {
-                    throw new Refused(KvError.KEY_NOT_FOUND);
-                }
                 if (put.getLease() != 0 && !leases.containsKey(put.getLease())) {
                     throw new Refused(KvError.LEASE_NOT_FOUND);
                 }
-            }
-        }
-    }
-
-    private void checkRanges(TxnRequest txn, Map<TxnRequest, Boolean> ways) {
-        for (RequestOp op : taken(txn, ways)) {
-            if (op.hasRequestTxn()) {
-                checkRanges(op.getRequestTxn(), ways);
+                if ((put.getIgnoreValue() || put.getIgnoreLease()) && !working.containsKey(put.getKey())) {
+                    throw new Refused(KvError.KEY_NOT_FOUND);
+                }
             } else if (op.hasRequestRange()) {
                 long at = op.getRequestRange().getRevision();
                 if (at > revision()) {

@@ -41,14 +41,14 @@ public final class HttpRouter implements HttpEndpoint {
         endpoints.put("/metrics", new MetricsEndpoint(services.metrics(), pool));
     }
 
-    /**
-     * Returns the body of {@code /version}. It lacks the field "storage" of etcd 3.6, because some clients
-     * for 3.5 pass all fields on as arguments.
-     */
+    /** Returns the body of {@code /version}. etcd has the field "storage" from 3.6 on, and older clients may reject it. */
     private static String version(NodeStatus status) {
         JsonObject version = new JsonObject();
         version.addProperty("etcdserver", status.etcdVersion().text());
         version.addProperty("etcdcluster", status.clusterVersion().text());
+        if (status.etcdVersion().minor() >= 6) {
+            version.addProperty("storage", status.etcdVersion().series().text());
+        }
         return version.toString();
     }
 

@@ -113,7 +113,7 @@ class HttpEndpointTest {
 
     @Test
     void version_hasEtcdsTwoFieldsAndNoOther() throws Exception {
-        answers("/version", 200, "{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\"}");
+        answers("/version", 200, "{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
         assertThat(port.get("/version").headers().firstValue("content-type")).contains("application/json");
     }
 
