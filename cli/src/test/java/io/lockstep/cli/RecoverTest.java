@@ -257,7 +257,8 @@ final class RecoverTest {
                     .toList();
             assertThat(old)
                     .hasSize(2)
-                    .allSatisfy(folder -> done(n1.kv("snapshot", "save", "old.db", "--data-dir", folder.toString())));
+                    .allSatisfy(folder -> done(
+                            n1.kv("snapshot", "save", folder.getFileName() + ".db", "--data-dir", folder.toString())));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.harness.cluster;
 
+import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.config.HostPort;
@@ -42,12 +43,14 @@ public record NodeBackup(int node, Path file, BackupManifest manifest) {
         return Collections.max(backups, NEWEST);
     }
 
+    /** Backs up the node's own copy, since another fault may have cut it off. */
     public static NodeBackup ofRunning(Cluster cluster, int node) throws IOException {
         Path file = fileOf(cluster, node);
         try (KvClient client =
                         KvClient.builder().endpoints(cluster.clientTarget(node)).build();
                 OutputStream out = Files.newOutputStream(file)) {
-            client.maintenance().snapshot(Endpoint.parse(cluster.clientTarget(node)), out, remaining -> {});
+            client.maintenance()
+                    .snapshot(Endpoint.parse(cluster.clientTarget(node)), Consistency.stale(), out, remaining -> {});
         }
         return checked(node, file);
     }
