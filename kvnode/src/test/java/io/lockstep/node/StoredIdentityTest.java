@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.api.Member;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.base.tls.LogLines;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.Recovery;
 import io.lockstep.node.datadir.directory.DataDirectory;
 import io.lockstep.node.datadir.directory.UnfinishedRestore;
-import io.lockstep.node.datadir.identity.NodeIdentity;
 import io.lockstep.node.datadir.restore.BackupCommands;
 import io.lockstep.node.datadir.restore.BackupRestorer;
 import io.lockstep.node.datadir.restore.BackupRestorerTest;
@@ -129,22 +127,33 @@ class StoredIdentityTest {
     }
 
     @Test
-    void loneMember_movedAndGivenOtherMembers_warnsThatItStaysAlone() {
+    void loneMember_givenOtherMembers_startsOnlyOnceTheyAreAdded() {
         nodes.found(Recovery.NONE, "a");
         nodes.put("a", "k");
         nodes.crash("a");
 
-        try (LogLines log = new LogLines(NodeIdentity.class)) {
-            nodes.start(NodeConfig.embedded(nodes.directory("a"))
-                    .memberOf("moved", nodes.urls("moved", "b", "c"), "token")
-                    .clientUrls());
-
-            assertThat(log.warnings())
-                    .anyMatch(line -> line.startsWith("--initial-cluster is ignored") && line.contains(" away, "));
+        for (String name : List.of("a", "moved")) {
+            assertThatThrownBy(() -> nodes.start(NodeConfig.embedded(nodes.directory("a"))
+                            .memberOf(name, nodes.urls(name, "b", "c"), "token")
+                            .clientUrls()))
+                    .hasMessageContainingAll("--initial-cluster lists 3 members", "a separate cluster of one");
         }
-        assertThat(nodes.members("moved"))
-                .singleElement()
-                .satisfies(member -> assertThat(member.getPeerURLsList()).containsExactly(nodes.url("moved")));
+
+        nodes.start(nodes.settings("a", "a"));
+        nodes.add("a", "b", true);
+        nodes.crash("a"); // only the log has the new member
+        nodes.start(nodes.settings("a", "a", "b"));
+        assertThat(nodes.keys("a")).containsExactly("k");
+    }
+
+    @Test
+    void memberRestoredAlone_givenAnotherAddressAndOtherMembers_isRefused() throws IOException {
+        restore(backup(), "a", "a");
+
+        assertThatThrownBy(() -> nodes.start(NodeConfig.embedded(nodes.directory("a"))
+                        .memberOf("moved", nodes.urls("moved", "b"), "token")
+                        .clientUrls()))
+                .hasMessageContaining("a separate cluster of one");
     }
 
     @Test

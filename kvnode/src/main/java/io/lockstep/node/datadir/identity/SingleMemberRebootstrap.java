@@ -1,6 +1,7 @@
 package io.lockstep.node.datadir.identity;
 
 import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.base.layout.DataDirState;
 import io.lockstep.node.base.version.Version;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
@@ -14,6 +15,7 @@ import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.node.state.apply.OfflineStateSummary;
 import io.lockstep.node.state.apply.SiteRestoreRules;
 import io.lockstep.node.state.apply.StateRestorer;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.PosixFiles;
 import io.lockstep.proto.log.MemberRecord;
@@ -162,14 +164,21 @@ final class SingleMemberRebootstrap {
     /**
      * Moves a single-member cluster to the peer address in its settings, and returns the new identity. Empty if nothing
      * moved.
+     *
+     * @throws ConfigException if the settings are those of a larger cluster, to which this member does not belong
      */
     Optional<NodeIdentity> moveIfAsked(NodeIdentity stored) throws IOException, RaftStartException {
         Optional<String> url = advertised();
-        if (url.isEmpty()
-                || !hasMoved(stored.firstMembers(), stored)
-                || isDefaultNextTo(NodeIdentity.routeTo(stored.firstMembers().get(0))
+        boolean moves = url.isPresent()
+                && hasMoved(stored.firstMembers(), stored)
+                && !isDefaultNextTo(NodeIdentity.routeTo(stored.firstMembers().get(0))
                         .addresses()
-                        .get(0))) {
+                        .get(0));
+        // A member that was restored or recovered alone at this address is meant to get its peers back later.
+        if (stored.firstMembers().size() == 1 && (moves || !new DataDirState(directory).isRestored())) {
+            refuseSettingsOfAnotherCluster();
+        }
+        if (!moves) {
             return Optional.empty();
         }
         try (OfflineMemberState old = OfflineMemberState.replay(directory, scratch())) {
@@ -198,6 +207,25 @@ final class SingleMemberRebootstrap {
                     url.get());
         }
         return Optional.of(finish());
+    }
+
+    /**
+     * Refuses settings that list other members if this cluster has never had any. Each of the listed nodes could
+     * otherwise serve a cluster of its own, to clients that take them for one.
+     */
+    private void refuseSettingsOfAnotherCluster() throws IOException {
+        if (config.initialCluster().size() < 2) {
+            return;
+        }
+        try (OfflineMemberState old = OfflineMemberState.replay(directory, scratch());
+                ReadView view = old.state().acquireView()) {
+            if (old.hasLog() && view.members().size() == 1 && view.goneMembers().isEmpty()) {
+                throw new ConfigException("--initial-cluster lists "
+                        + config.initialCluster().size() + " members, but \"" + directory
+                        + "\" holds a separate cluster of one: move the directory's contents away to join the others,"
+                        + " or list only this member to keep its data");
+            }
+        }
     }
 
     /** Settings that still have the address from before a {@code member update} don't undo that update. */
