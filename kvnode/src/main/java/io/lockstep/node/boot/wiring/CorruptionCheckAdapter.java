@@ -89,6 +89,11 @@ final class CorruptionCheckAdapter implements CorruptionCheck.Cluster, AutoClose
     }
 
     @Override
+    public boolean isAlarmed() {
+        return storage.state.alarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
+    }
+
+    @Override
     public long self() {
         return storage.identity.memberId();
     }

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * same range of revisions. If a member has compacted its history in the meantime, the leader asks it again later.
  *
  * <p>If a member's hash differs from the hash of a majority, the leader raises the CORRUPT alarm for that member. From
- * then on, no command can change keys, and the affected member serves no reads.
+ * then on, no command can change keys, and the affected member serves no reads. Disarming the alarm repairs nothing, so
+ * the leader then compares the states again at once.
  *
  * <p>Hashing reads the whole state, so it runs on its own thread. That thread computes one hash at a time, and pauses
  * regularly to leave CPU time for other work.
@@ -61,6 +62,9 @@ public final class CorruptionCheck {
         boolean hasLeader();
 
         boolean leads();
+
+        /** Whether the alarm CORRUPT is raised for any member. */
+        boolean isAlarmed();
 
         long self();
 
@@ -109,12 +113,13 @@ public final class CorruptionCheck {
     private final Executor thread;
     private final MaintenanceClock clock;
 
-    /** The time of the next comparison or notification. Guarded by this, like the next three fields. */
+    /** The time of the next comparison or notification. Guarded by this, like the next four fields. */
     private long nextNanos;
 
     /** Whether an extra comparison is needed, in addition to the periodic ones. */
     private boolean wanted = true;
 
+    private boolean wasAlarmed;
     private boolean underWay;
     private int tries;
 
@@ -137,6 +142,12 @@ public final class CorruptionCheck {
     }
 
     private synchronized boolean isDue(long nowNanos) {
+        boolean isAlarmed = cluster.isAlarmed();
+        if (wasAlarmed && !isAlarmed) {
+            wanted = true;
+            nextNanos = nowNanos;
+        }
+        wasAlarmed = isAlarmed;
         if (wanted && !cluster.hasLeader()) {
             nextNanos = nowNanos + START_NANOS;
         }

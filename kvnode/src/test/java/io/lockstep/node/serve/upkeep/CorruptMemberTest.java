@@ -39,6 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Tests a cluster in which one member's disk holds a different value than was written. */
 @Tag("full")
@@ -49,9 +50,10 @@ class CorruptMemberTest {
     private EmbeddedCluster cluster;
 
     @BeforeEach
-    void start() {
+    void start(TestInfo test) {
+        boolean isPeriodic = test.getDisplayName().startsWith("members_withTheSameState");
         cluster = EmbeddedCluster.builder(3)
-                .upkeep(Upkeep.DEFAULT.withCorruptCheckInterval(Duration.ofMillis(500)))
+                .upkeep(isPeriodic ? Upkeep.DEFAULT.withCorruptCheckInterval(Duration.ofMillis(500)) : Upkeep.DEFAULT)
                 .start();
     }
 
@@ -141,6 +143,19 @@ class CorruptMemberTest {
                 .containsOnly(CORRUPT);
         assertThat(elsewhere.status).isNull();
         elsewhere.call.cancel("done", null);
+
+        assertThat(MaintenanceGrpc.newBlockingStub(cluster.channel(other))
+                        .withDeadlineAfter(10, TimeUnit.SECONDS)
+                        .alarm(AlarmRequest.newBuilder()
+                                .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                                .setMemberID(member)
+                                .setAlarm(AlarmType.CORRUPT)
+                                .build())
+                        .getAlarmsList())
+                .hasSize(1);
+        await("the alarm is raised again")
+                .atMost(TIMEOUT)
+                .until(() -> !alarms(other).isEmpty());
     }
 
     private static final class Watch extends ClientCall.Listener<WatchResponse> {

@@ -116,6 +116,25 @@ class CorruptionCheckTest implements CorruptionCheck.Cluster {
         assertThat(accused).containsExactly(3L);
     }
 
+    @Test
+    void alarm_disarmedWhileTheMemberStillDiffers_isRaisedAgainAtOnce() {
+        answers.put(3L, CompletableFuture.completedFuture(Optional.of(8)));
+        CorruptionCheck check = check(Duration.ofHours(1));
+        check.onTick(after(5));
+        check.onTick(after(6));
+        assertThat(asked).containsExactly(2L, 3L);
+
+        accused.clear();
+        check.onTick(after(7));
+
+        assertThat(accused).containsExactly(3L);
+    }
+
+    @Override
+    public boolean isAlarmed() {
+        return !accused.isEmpty();
+    }
+
     @Override
     public boolean hasLeader() {
         return hasLeader;
