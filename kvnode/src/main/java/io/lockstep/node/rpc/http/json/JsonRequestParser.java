@@ -4,10 +4,12 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
+import io.lockstep.api.Compare;
 import io.lockstep.node.rpc.ErrorMapping;
 import java.io.EOFException;
 import java.io.IOException;
@@ -18,7 +20,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one request from JSON the way etcd's gateway does: fields by either of their names, numbers bare or in quotes,
- * enums by name or number; unknown fields are skipped, and so is what follows the object.
+ * enums by name or number; unknown fields are skipped, and so is what follows the object. Unlike etcd, it refuses a
+ * request that evidently means something else than it would do, such as a transaction with a misspelt {@code compare}.
+ * It can't refuse every unknown field, because etcd's clients send some.
  *
  * <p>protobuf's own {@code JsonFormat} is not used here for two reasons. Its errors quote the value that it cannot
  * read, and that may be a password. And where it skips unknown fields it also skips misspelt enum names, so that a
@@ -106,19 +114,72 @@ final class JsonRequestParser {
         }
         expect(JsonToken.BEGIN_OBJECT, "an object");
         json.beginObject();
+        Set<FieldDescriptor> given = new HashSet<>();
+        Set<FieldDescriptor> meant = new LinkedHashSet<>();
         while (json.hasNext()) {
-            FieldDescriptor field = field(message, json.nextName());
-            if (field == null) {
-                json.skipValue();
-            } else if (json.peek() == JsonToken.NULL) {
+            String name = json.nextName();
+            FieldDescriptor field = field(message, name);
+            if (json.peek() == JsonToken.NULL) {
                 json.nextNull();
+            } else if (field == null) {
+                if (skipValue()) {
+                    meantBy(name, message.getDescriptorForType()).ifPresent(meant::add);
+                }
             } else {
+                given.add(field);
                 place.addLast(field.getName());
                 field(message, field, depth);
                 place.removeLast();
             }
         }
         json.endObject();
+        for (FieldDescriptor field : meant) {
+            OneofDescriptor choice = field.getRealContainingOneof();
+            if (choice == null ? !given.contains(field) : !message.hasOneof(choice)) {
+                place.addLast(field.getName());
+                throw new Misfit("given in place of the unknown field");
+            }
+        }
+        if (message instanceof Compare.Builder compare) {
+            requireTarget(compare);
+        }
+    }
+
+    /** Skips the value of an unknown field, and returns whether it asks for anything. */
+    private boolean skipValue() throws IOException {
+        if (json.peek() == JsonToken.BOOLEAN) {
+            return json.nextBoolean();
+        }
+        json.skipValue();
+        return true;
+    }
+
+    /** Returns the field for which an unknown one probably stands. */
+    private static Optional<FieldDescriptor> meantBy(String name, Descriptor type) {
+        String letters = name.replace("_", "").replace("-", "");
+        String otherwise = switch (type.getName()) {
+            case "TxnRequest" -> "compare";
+            case "WatchRequest" -> "create_request";
+            default -> name.equals("prefix") ? "range_end" : "";
+        };
+        return type.getFields().stream()
+                .filter(field -> field.getJsonName().equalsIgnoreCase(letters))
+                .findFirst()
+                .or(() -> Optional.ofNullable(type.findFieldByName(otherwise)));
+    }
+
+    /** The server reads only the operand that the target names, and takes a missing one for 0. */
+    private void requireTarget(Compare.Builder compare) {
+        FieldDescriptor operand = Compare.getDescriptor()
+                .findFieldByNumber(compare.getTargetUnionCase().getNumber());
+        if (operand == null || compare.getField(operand).equals(operand.getDefaultValue())) {
+            return;
+        }
+        String target = compare.getTargetUnionCase().name().replace("_REVISION", "");
+        if (!compare.getTarget().name().equals(target)) {
+            place.addLast("target");
+            throw new Misfit(target + " in a comparison with " + operand.getName());
+        }
     }
 
     private static @Nullable FieldDescriptor field(Message.Builder message, String name) {
