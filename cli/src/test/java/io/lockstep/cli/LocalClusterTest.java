@@ -213,7 +213,7 @@ final class LocalClusterTest {
         succeed("put greeting hello" + patiently);
         assertThat(succeed("cut n1")).startsWith("node1 is cut off from node2 and node3\n");
         assertThat(succeed("status")).contains("no leader; cut off from node2 and node3");
-        assertThat(succeed("put greeting goodbye --ack all" + patiently))
+        assertThat(refusal("put greeting goodbye --ack all" + patiently))
                 .containsPattern("no answer from .*node1.*: the write is committed, .* not reported it: \\p{XDigit}+");
         assertThat(succeed(get + " --consistency stale --show-staleness"))
                 .containsPattern(

@@ -130,12 +130,13 @@ class ThroughEtcdsProxyTest {
 
     @Test
     void acknowledgement_thatTheProxyDrops_isNotReportedAsGiven() {
-        KvRun.Result sites = kv(proxyEndpoint, "put", "acknowledged", "1", "--ack", "sites");
+        for (String level : new String[] {"all", "sites"}) {
+            KvRun.Result refused = kv(proxyEndpoint, "put", "acknowledged", "1", "--ack", level);
+            assertThat(refused.exitCode()).isEqualTo(1);
+            assertThat(refused.err()).contains("ignore --ack " + level);
+        }
 
-        assertThat(sites.exitCode()).isEqualTo(1);
         assertThat(kv(cluster.endpoint(0), "get", "acknowledged").out()).isEmpty();
-        assertThat(kv(proxyEndpoint, "del", "acknowledged", "--ack", "all").err())
-                .contains("ignore --ack all");
         assertThat(kv(cluster.endpoint(0), "del", "acknowledged", "--ack", "all")
                         .err())
                 .doesNotContain("ignore");

@@ -30,8 +30,8 @@ final class AckOption {
             defaultValue = "quorum",
             description =
                     "When to acknowledge the write. accepted: the leader has received it, and it may still be lost."
-                            + " quorum: it is committed. all: every member has applied it."
-                            + " sites: every site that shares the key has merged it, or else the exit code is 1. Default: quorum.")
+                            + " quorum: it is committed. all: every member has applied it. sites: every site that shares"
+                            + " the key has merged it. If one has not, the exit code is 1. Default: quorum.")
     Kind kind = Kind.quorum;
 
     Ack wire() {
@@ -40,17 +40,16 @@ final class AckOption {
 
     /**
      * Makes sure before the write that the server knows this option. etcd ignores it, and etcd's grpc-proxy drops it.
-     * Neither serves Lockstep's own calls, but Lockstep 0.1.0 also lacks the one that is tried here.
      */
     void checkServer(KvClient client, Console console) {
-        if ((kind != Kind.all && kind != Kind.sites) || SitesServiceProbe.isServed(client)) {
-            return;
+        if (waitsForMore() && !SitesServiceProbe.isServed(client)) {
+            throw new CommandFailed("etcd and its grpc-proxy ignore --ack " + kind + ", and this endpoint responds like"
+                    + " them, so nothing was written: give --endpoints the members' own addresses");
         }
-        String problem = "etcd and its grpc-proxy ignore --ack " + kind + ", and this endpoint answers like them";
-        if (kind == Kind.sites) {
-            throw new CommandFailed(problem + ", so nothing was written: give --endpoints the members' own addresses");
-        }
-        console.error(problem + ", so perhaps only a majority has the write");
+    }
+
+    boolean waitsForMore() {
+        return kind == Kind.all || kind == Kind.sites;
     }
 
     /** Names the members or sites that have not confirmed the write, and returns the command's exit code. */
@@ -61,9 +60,10 @@ final class AckOption {
             return CommandFailed.FAILED;
         }
         String missing = ResponseHeaderNotes.missing(header, client);
-        if (!missing.isEmpty()) {
-            console.error(missing);
+        if (missing.isEmpty()) {
+            return CommandFailed.DONE;
         }
-        return CommandFailed.DONE;
+        console.error(missing);
+        return CommandFailed.FAILED;
     }
 }

@@ -72,6 +72,9 @@ final class TxnParser {
         if (txn.getCompareCount() + txn.getSuccessCount() + txn.getFailureCount() == 0) {
             throw refused("the input is empty; " + FORM);
         }
+        if (txn.getCompareCount() + txn.getSuccessCount() == 0) {
+            throw refused("without conditions, the requests after the second blank line can never run; " + FORM);
+        }
         if (lacksLastSection) {
             throw refused("the input ends after line " + lineNumber + ", and may be cut off; " + FORM);
         }
@@ -163,6 +166,7 @@ final class TxnParser {
                     throw new IllegalArgumentException(
                             "a put inside a transaction can't have --ttl: use \"kv lease grant\" and --lease");
                 }
+                refuseAck(put.ack);
                 request.setRequestPut(put.request());
             }
             case "get" -> {
@@ -171,15 +175,27 @@ final class TxnParser {
                     throw new IllegalArgumentException(
                             "a get inside a transaction can't have --raw: use \"kv txn -w json\"");
                 }
+                if (get.at != null) {
+                    throw new IllegalArgumentException("a get inside a transaction can't have --at: use --rev");
+                }
                 request.setRequestRange(get.request());
             }
-            case "del" ->
-                request.setRequestDeleteRange(
-                        parse(new DelCommand(console), words).request());
+            case "del" -> {
+                DelCommand del = parse(new DelCommand(console), words);
+                refuseAck(del.ack);
+                request.setRequestDeleteRange(del.request());
+            }
             default ->
                 throw new IllegalArgumentException(RawArgumentBytes.quoted(words.get(0)) + " is none of get, put, del");
         }
         return request.build();
+    }
+
+    private static void refuseAck(AckOption ack) {
+        if (ack.waitsForMore()) {
+            throw new IllegalArgumentException(
+                    "a request inside a transaction can't have --ack " + ack.kind + ": leave it out");
+        }
     }
 
     private static <C extends ClientCommand> C parse(C command, List<String> words) {

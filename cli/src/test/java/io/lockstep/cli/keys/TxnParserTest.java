@@ -71,6 +71,10 @@ final class TxnParserTest {
         /put a "\\ud800"///               | is not a valid character
         /put a "\\ä"///                   | \\ä is not an escape sequence
         /put a b Müller///                | "Müller" is one word too many
+        //put a 1//                       | can never run
+        /get a --at 1h///                 | can't have --at
+        /put a 1 --ack sites///           | can't have --ack sites
+        /del a --ack all///               | can't have --ack all
         /put a b --endpoints x:1///       | can't name a cluster
         """)
     void read_inputThatIsNotWhole_isRefused(String input, String why) {
