@@ -26,12 +26,16 @@ public final class Op {
         return put(key, value, PutOptions.DEFAULT);
     }
 
-    /** Writes the key with these options. Their acknowledgement level is ignored: use {@link Txn#ack} instead. */
+    /** Writes the key with these options. They can't have a TTL, or wait for all members or sites. */
     public static Op put(ByteString key, ByteString value, PutOptions options) {
         PutRequest request = options.toRequest(key, value);
         if (request.getTtl() != 0) {
             throw new IllegalArgumentException(
                     "a put in a transaction can't have a TTL: grant a lease, and attach the key to it");
+        }
+        if (request.getAck() == Ack.ALL.wire() || request.getAck() == Ack.SITES.wire()) {
+            throw new IllegalArgumentException("a put in a transaction can't have " + request.getAck()
+                    + ": call ack() on the outermost transaction");
         }
         return new Op(prefix ->
                 RequestOp.newBuilder().setRequestPut(prefix.addTo(request)).build());
@@ -42,7 +46,7 @@ public final class Op {
         return put(key, value, PutOptions.DEFAULT);
     }
 
-    /** Writes the key with these options. Their acknowledgement level is ignored: use {@link Txn#ack} instead. */
+    /** Writes the key with these options. They can't have a TTL, or wait for all members or sites. */
     public static Op put(String key, String value, PutOptions options) {
         requireNonNull(key, "key");
         requireNonNull(value, "value");
