@@ -343,6 +343,8 @@ final class KeyToolsTest {
         KvRun.Result shortened = kv.run("history", "life", "--rev", "" + (again - 1));
         assertThat(out(shortened)).isEqualTo(rest);
         assertThat(shortened.err()).contains("before revision " + compacted + " are compacted");
+        assertThat(kv.run("history", "life", "--since", "" + kept).exitCode()).isOne();
+        assertThat(out(kv.run("history", "life", "--since", "" + again))).isEqualTo(again + "\tPUT\tthree\n");
 
         client.sync().compact(again, true);
         assertThat(out(kv.run("history", "life"))).isEqualTo(again + "\tPUT\tthree\n");

@@ -54,7 +54,7 @@ final class HistoryCommand extends ClientCommand {
             names = "--since",
             paramLabel = "TIME|N",
             description = "Print only changes from this time on, such as " + HumanTimeParser.EXAMPLES
-                    + "; or from this revision on.")
+                    + "; or from this revision on. If some of them are compacted, the exit code is 1.")
     @Nullable
     String since;
 
@@ -139,6 +139,7 @@ final class HistoryCommand extends ClientCommand {
         }
         if (compacted > 0 && (limit == 0 || changes < limit)) {
             console().note("values that were overwritten or deleted before revision " + compacted + " are compacted");
+            return start == null ? CommandFailed.DONE : CommandFailed.FAILED;
         }
         return CommandFailed.DONE;
     }
