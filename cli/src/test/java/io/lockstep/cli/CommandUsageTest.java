@@ -3,9 +3,11 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -113,6 +115,14 @@ final class CommandUsageTest {
                         "kv: ETCDCTL_CA_CERT has no effect, did you mean \"ETCDCTL_CACERT\"?",
                         "kv: LOCKSTEP_ENDPOINT has no effect, did you mean \"LOCKSTEP_ENDPOINTS\"?")
                 .hasSize(3);
+    }
+
+    @Test
+    void endpointVariable_inTheSingular_callsNoDefaultCluster() {
+        assertThatThrownBy(() -> new ConnectionOptions()
+                        .endpoints(new KvRun(Map.of("ETCDCTL_ENDPOINT", "a:1"), directory)
+                                .console(InputStream.nullInputStream(), OutputStream.nullOutputStream())))
+                .hasMessageContaining("set LOCKSTEP_ENDPOINTS");
     }
 
     @ParameterizedTest

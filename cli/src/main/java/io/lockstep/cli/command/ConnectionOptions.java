@@ -93,6 +93,10 @@ public final class ConnectionOptions {
         }
         if (!isLocal() && endpoints == null && !EnvironmentVariables.has(console, "ENDPOINTS")) {
             etcdctl.requireNoDomain(console);
+            if (EnvironmentVariables.has(console, "ENDPOINT")) {
+                throw CommandFailed.usage("a variable that ends in _ENDPOINT is set, but kv would call another cluster:"
+                        + " set LOCKSTEP_ENDPOINTS, or give --endpoints");
+            }
         }
         List<String> texts = isLocal()
                 ? localEndpoints(console.resolve(LocalClusterFile.FOLDER))
