@@ -40,8 +40,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "The whole file is checked first. A transaction is written whole or not at all. Keys that have changed at"
-                    + " the leading site are listed as conflicts, and the exit code is then 1. Keys with a lease, and"
-                    + " deletions by an expired lease, are listed and skipped. A key that the site's history shows as"
+                    + " the leading site are listed as conflicts. Keys with a lease, and deletions by an expired lease, are listed and"
+                    + " skipped. The exit code is 1 after a conflict, or if a key's last put was skipped. A key that the site's history shows as"
                     + " deleted has changed too, so the command can be repeated.",
             "",
             "Examples:",
@@ -152,7 +152,12 @@ final class SiteReplayCommand extends ClientCommand {
                     .note("keys in conflict keep the leading site's values: compare them with those in"
                             + " the list, and put the ones that you need");
         }
-        return conflicts == 0 ? CommandFailed.DONE : CommandFailed.FAILED;
+        boolean lacksLeased = LostChangesReplayPlan.lastOfEachKey(plan.changes()).stream()
+                .anyMatch(last -> last.now().isPresent() && plan.verdict(last) == Verdict.LEASED);
+        if (lacksLeased) {
+            console().note("keys with a lease were not written: put those that you need, with --ttl");
+        }
+        return conflicts == 0 && !lacksLeased ? CommandFailed.DONE : CommandFailed.FAILED;
     }
 
     /**

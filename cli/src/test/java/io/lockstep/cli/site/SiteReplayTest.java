@@ -224,11 +224,13 @@ final class SiteReplayTest {
                 {"revision":9004,"type":"DELETE","key":"unlisted","previous_value":""}
                 """);
 
-        assertThat(result).isEqualTo(done("""
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.out()).isEqualTo("""
                 skipped: PUT "lock" of revision 9001: the key has a lease
                 skipped: DELETE "expired" of revision 9003: its lease ended
                 skipped: DELETE "unlisted" of revision 9004: the key has a lease
-                4 changes: 1 written, 0 already there, 3 skipped, 0 in conflict"""));
+                4 changes: 1 written, 0 already there, 3 skipped, 0 in conflict
+                """);
         assertThat(List.of(get("lock"), get("released"), get("expired"), get("unlisted")))
                 .containsExactly(Optional.empty(), Optional.empty(), Optional.of(""), Optional.of(""));
     }
