@@ -123,8 +123,9 @@ record ArchiveInspector(String url, @Nullable String keyFile, Console console) {
                 }
                 long ageMillis = ageMillis(coverage.restorableRanges());
                 if (ageMillis > ArchiveLagWarning.MAX_LAG_MILLIS) {
-                    console.note("the archive has no changes from the last " + SitePrinter.number(ageMillis / 60_000)
-                            + " minutes: if the cluster runs, see \"kv status\"");
+                    Consumer<String> report = since.equals(PointInTimeArgument.START) ? console::note : faults::add;
+                    report.accept("the last " + SitePrinter.number(ageMillis / 60_000)
+                            + " minutes can't be restored: if the cluster runs, see \"kv status\"");
                 }
                 return report(faults);
             }

@@ -157,6 +157,20 @@ final class WrongClockTest {
     }
 
     @Test
+    void archive_thatEndedAnHourAgo_failsTheCheckOfRecentTimes() throws Exception {
+        String archive = folder.resolve("archive").toString();
+        start(1, "--archive=" + archive);
+        putAt(1, "k", "v");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> kv("archive verify " + archive).exitCode() == 0);
+
+        KvRun.Result recent = kv("archive verify " + archive + " --since 2");
+
+        assertThat(recent.err()).hasLineCount(1).contains("minutes can't be restored");
+        assertThat(recent.exitCode()).isOne();
+    }
+
+    @Test
     void clientAheadOfTheCluster_aTimeThatOnlyItHasReached_isRefused() throws Exception {
         start(1);
         putAt(1, "k", "good");
