@@ -209,6 +209,13 @@ public final class OfflineMemberState implements AutoCloseable {
         }
     }
 
+    /** Whether the cluster has one member, and has never removed another. */
+    public boolean wasAlwaysAlone() {
+        try (ReadView view = state.acquireView()) {
+            return view.members().size() == 1 && view.goneMembers().isEmpty();
+        }
+    }
+
     /** Writes the files of the state's database into an empty directory. */
     public void copyInto(Path database) throws IOException {
         Files.delete(database); // RocksDB requires that the directory does not exist yet

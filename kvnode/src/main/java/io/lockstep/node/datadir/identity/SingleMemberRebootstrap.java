@@ -15,7 +15,6 @@ import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.node.state.apply.OfflineStateSummary;
 import io.lockstep.node.state.apply.SiteRestoreRules;
 import io.lockstep.node.state.apply.StateRestorer;
-import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.PosixFiles;
 import io.lockstep.proto.log.MemberRecord;
@@ -217,9 +216,8 @@ final class SingleMemberRebootstrap {
         if (config.initialCluster().size() < 2) {
             return;
         }
-        try (OfflineMemberState old = OfflineMemberState.replay(directory, scratch());
-                ReadView view = old.state().acquireView()) {
-            if (old.hasLog() && view.members().size() == 1 && view.goneMembers().isEmpty()) {
+        try (OfflineMemberState old = OfflineMemberState.replay(directory, scratch())) {
+            if (old.hasLog() && old.wasAlwaysAlone()) {
                 throw new ConfigException("--initial-cluster lists "
                         + config.initialCluster().size() + " members, but \"" + directory
                         + "\" holds a separate cluster of one: move the directory's contents away to join the others,"
