@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.MethodDescriptor;
+import io.lockstep.api.LeaseGrpc;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.util.List;
 import java.util.Optional;
@@ -155,6 +162,39 @@ final class MisuseTest extends WithCompetingClients {
             assertThat(refused).hasMessageContaining("too large");
             return false;
         }
+    }
+
+    @Test
+    void openLease_withAFractionOfASecond_isRoundedUp() {
+        assertThat(keys.openLease(TTL.plusMillis(1)).ttl()).isEqualTo(TTL.plusSeconds(1));
+    }
+
+    @Test
+    void client_closedWhileAnotherThreadRevokesALease_stillRevokesIt() {
+        CompletableFuture<Void> stalled = new CompletableFuture<>();
+        KvClient own = connect(builder -> builder.interceptors(new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void halfClose() {
+                        if (!method.equals(LeaseGrpc.getLeaseRevokeMethod()) || !stalled.complete(null)) {
+                            super.halfClose();
+                        }
+                    }
+                };
+            }
+        }));
+        Lease lease = keysOf(own).openLease(TTL);
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(lease::close);
+        assertThat(stalled).succeedsWithin(LONG);
+
+        own.close();
+
+        assertThat(closing).succeedsWithin(LONG);
+        assertThat(client.leases().timeToLive(lease.id(), false).join().getTTL())
+                .isEqualTo(-1);
     }
 
     @ParameterizedTest

@@ -23,6 +23,11 @@ public final class DurationClamp {
         return time.compareTo(FOREVER) > 0 ? FOREVER : time;
     }
 
+    /** Returns the seconds of the {@linkplain #bounded bounded} duration, rounded up so that no lease ends early. */
+    public static long ttlSeconds(Duration time) {
+        return bounded(time).plusSeconds(1).minusNanos(1).toSeconds();
+    }
+
     /** Returns the nanoseconds of the {@linkplain #bounded bounded} duration. */
     public static long nanos(Duration time) {
         return bounded(time).toNanos();

@@ -66,16 +66,16 @@ public final class KeptAliveLease {
         if (keepAliveLoop.isClosed()) {
             operation.fail(Status.Code.CANCELLED, PendingOperation.CLOSED);
         } else {
-            grant(operation, keepAliveLoop, DurationClamp.bounded(ttl), caller.timeout());
+            grant(operation, keepAliveLoop, DurationClamp.ttlSeconds(ttl), caller.timeout());
         }
         return operation.result();
     }
 
     private static void grant(
-            PendingOperation<KeptAliveLease> operation, LeaseKeepAliveLoop keepAliveLoop, Duration ttl, Duration left) {
+            PendingOperation<KeptAliveLease> operation, LeaseKeepAliveLoop keepAliveLoop, long seconds, Duration left) {
         long askedNanos = System.nanoTime();
         RpcCaller caller = operation.caller();
-        new LeaseCalls(caller.withTimeout(left)).grant(ttl.toSeconds(), 0).whenComplete((granted, failure) -> {
+        new LeaseCalls(caller.withTimeout(left)).grant(seconds, 0).whenComplete((granted, failure) -> {
             Duration afterPause = left.minusNanos(System.nanoTime() - askedNanos + EndpointBalancer.PAUSE_NANOS);
             if (granted != null) {
                 Duration got = Duration.ofSeconds(granted.getTTL());
@@ -88,7 +88,8 @@ public final class KeptAliveLease {
             } else if (!(failure instanceof UnknownOutcome unknown)) {
                 operation.result().completeExceptionally(failure);
             } else if (afterPause.toNanos() > 0 && new IdempotentTxnRetrier(caller).isTransient(unknown)) {
-                operation.after(EndpointBalancer.PAUSE_NANOS, () -> grant(operation, keepAliveLoop, ttl, afterPause));
+                operation.after(
+                        EndpointBalancer.PAUSE_NANOS, () -> grant(operation, keepAliveLoop, seconds, afterPause));
             } else {
                 operation.fail(unknown.code(), String.valueOf(unknown.getMessage()));
             }
@@ -124,13 +125,14 @@ public final class KeptAliveLease {
 
     /** Revokes the lease. The future completes when the revocation has succeeded or failed. */
     public CompletableFuture<?> revoke() {
-        boolean ended = closed || loss.hasFired();
-        leave();
-        if (ended) {
+        if (closed || loss.hasFired()) {
+            leave();
             return CompletableFuture.completedFuture(null);
         }
+        keepAliveLoop.beginRevoking(this); // first, because the next lines wake threads that may close the client
+        leave();
         waiters.end("its lease was closed");
-        return new LeaseCalls(caller).revoke(id);
+        return new LeaseCalls(caller).revoke(id).whenComplete((revoked, failure) -> keepAliveLoop.endRevoking(this));
     }
 
     long renewalNanos() {

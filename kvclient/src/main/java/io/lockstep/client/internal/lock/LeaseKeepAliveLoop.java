@@ -14,8 +14,10 @@ import io.lockstep.client.internal.call.EndpointChannel;
 import io.lockstep.client.internal.call.RpcCaller;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,10 @@ public final class LeaseKeepAliveLoop {
 
     private final EndpointBalancer balancer;
     private final Map<Long, KeptAliveLease> leases = new HashMap<>();
+
+    /** The leases whose revocation is in flight. Closing the client cancels those calls, so it repeats them. */
+    private final Set<KeptAliveLease> revoking = new HashSet<>();
+
     private @Nullable Stream stream;
     private boolean ticking;
     private boolean closed;
@@ -68,6 +74,14 @@ public final class LeaseKeepAliveLoop {
         leases.remove(lease.id(), lease);
     }
 
+    synchronized void beginRevoking(KeptAliveLease lease) {
+        revoking.add(lease);
+    }
+
+    synchronized void endRevoking(KeptAliveLease lease) {
+        revoking.remove(lease);
+    }
+
     synchronized boolean isClosed() {
         return closed;
     }
@@ -78,6 +92,7 @@ public final class LeaseKeepAliveLoop {
         synchronized (this) {
             closed = true;
             lost = new ArrayList<>(leases.values());
+            lost.addAll(revoking);
             leases.clear();
             end(stream);
         }
