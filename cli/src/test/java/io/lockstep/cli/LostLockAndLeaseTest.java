@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.Lease;
+import io.lockstep.client.Lock;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +42,8 @@ final class LostLockAndLeaseTest {
     /** Works in a child process that ignores SIGTERM, until the file "pid" is deleted. */
     private static final String JOB =
             "cd \"$0\"; sh -c 'trap \"\" TERM; echo $$ > new; mv new pid; while [ -e pid ]; do sleep 0.1; done'; true";
+
+    private static final String ARGUMENTS = "-d staging --debug --ttl 1 -h -- @file -V";
 
     private static EmbeddedCluster cluster;
     private static KvClient client;
@@ -84,20 +89,8 @@ final class LostLockAndLeaseTest {
     }
 
     @Test
-    void lock_lostWhileTheCommandRuns_saysSoAtOnceAndFailsAtTheEnd() throws IOException {
-        Future<Integer> exitCode = startJob(JOB, false);
-
-        deleteKey();
-
-        awaitSaid("the command continues without it");
-        assertThat(exitCode).isNotDone();
-        endJob();
-        assertThat(exitCode).succeedsWithin(TIMEOUT).isEqualTo(1);
-    }
-
-    @Test
     void lock_lostJustBeforeTheCommandEnds_fails() throws IOException {
-        Future<Integer> exitCode = startJob(JOB, false);
+        Future<Integer> exitCode = startJob(JOB);
 
         deleteKey();
         endJob();
@@ -111,8 +104,8 @@ final class LostLockAndLeaseTest {
 
     @ParameterizedTest
     @MethodSource("jobs")
-    void stopOnLoss_childOrOrphanThatIgnoresSigterm_isKilled(String job) throws IOException {
-        Future<Integer> exitCode = startJob(job, true);
+    void lock_lostWhileTheCommandRuns_killsEvenAChildOrOrphanThatIgnoresSigterm(String job) throws IOException {
+        Future<Integer> exitCode = startJob(job);
         ProcessHandle child = ProcessHandle.of(
                         Long.parseLong(Files.readString(folder.resolve("pid")).strip()))
                 .orElseThrow();
@@ -120,6 +113,7 @@ final class LostLockAndLeaseTest {
         deleteKey();
 
         assertThat(exitCode).succeedsWithin(TIMEOUT).isEqualTo(1);
+        awaitSaid("stopping the command");
         // An orphan that nobody reaps counts as alive, but has no program.
         await().atMost(TIMEOUT).until(() -> child.info().command().isEmpty());
     }
@@ -127,10 +121,67 @@ final class LostLockAndLeaseTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 7})
     void lock_heldToTheEnd_hasTheCommandsExitCode(int code) {
-        assertThat(kv("lock", "job", "--ttl=600", "--stop-on-loss", "--", "sh", "-c", "exit " + code))
+        assertThat(kv("lock", "job", "--ttl=600", "--", "sh", "-c", "exit " + code))
                 .succeedsWithin(TIMEOUT)
                 .isEqualTo(code);
         assertThat(said.size()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock job", "lock --ttl 600 job", "lock job --ttl 600", "lock job --", "lock -- job"})
+    void wordsAfterTheCommandsName_thatLookLikeOptions_belongToTheCommand(String before) throws IOException {
+        assertThat(kv(withRecordingCommand(before))).succeedsWithin(TIMEOUT).isEqualTo(0);
+
+        assertThat(folder.resolve("arguments")).hasContent(ARGUMENTS);
+    }
+
+    @Test
+    void watch_withACommand_passesAllItsArguments() throws IOException {
+        client.keys().put("watched", "1");
+
+        Future<Integer> exitCode = kv(withRecordingCommand("watch watched --rev 1 --"));
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(folder.resolve("arguments")).hasContent(ARGUMENTS));
+        exitCode.cancel(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock job --stop-on-loss --", "lock job -x", "watch watched", "elect job me"})
+    void command_afterAnUnknownOptionOrWhereNoneIsExpected_isRefused(String before) throws IOException {
+        assertThat(kv(withRecordingCommand(before))).succeedsWithin(TIMEOUT).isEqualTo(2);
+
+        assertThat(folder.resolve("arguments")).doesNotExist();
+    }
+
+    @Test
+    void waiter_thatGetsSigterm_leavesTheQueueSilently() throws Exception {
+        try (Lease lease = client.keys().openLease(Duration.ofHours(1));
+                Lock unused = client.keys().lock("busy", lease, TIMEOUT)) {
+            Process waiter = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            Kv.class.getName(),
+                            "lock",
+                            "--endpoints=" + cluster.endpoint(0),
+                            "--command-timeout=2m",
+                            "--ttl=600",
+                            "busy")
+                    .redirectError(folder.resolve("errors").toFile())
+                    .start();
+            try {
+                await().atMost(TIMEOUT).until(() -> client.keys().list("busy/").count() == 2);
+            } finally {
+                waiter.destroy();
+                waiter.waitFor();
+            }
+
+            await().atMost(TIMEOUT).until(() -> client.keys().list("busy/").count() == 1);
+            assertThat(folder.resolve("errors")).content(UTF_8).doesNotContain("kv:");
+        }
     }
 
     @Test
@@ -145,17 +196,20 @@ final class LostLockAndLeaseTest {
         return holder.submit(() -> Kv.run(words, new KvRun(environment, folder).console(said)));
     }
 
-    private Future<Integer> startJob(String job, boolean stops) {
-        Future<Integer> exitCode = kv(
-                "lock",
-                "job",
-                "--ttl=600",
-                "--stop-on-loss=" + stops,
-                "--",
-                "sh",
-                "-c",
-                job,
-                RawArgumentBytes.ofText(folder.toString()));
+    /** Appends a command that writes its arguments into the file "arguments". */
+    private String[] withRecordingCommand(String before) throws IOException {
+        Path script = Files.writeString(folder.resolve("record"), "echo \"$*\" > \"${0%/*}/arguments\"");
+        return Stream.of(
+                        before.split(" ", -1),
+                        new String[] {"sh", RawArgumentBytes.ofText(script.toString())},
+                        ARGUMENTS.split(" ", -1))
+                .flatMap(Stream::of)
+                .toArray(String[]::new);
+    }
+
+    private Future<Integer> startJob(String job) {
+        Future<Integer> exitCode =
+                kv("lock", "job", "--ttl=600", "--", "sh", "-c", job, RawArgumentBytes.ofText(folder.toString()));
         await().atMost(TIMEOUT).until(() -> Files.exists(folder.resolve("pid")));
         return exitCode;
     }

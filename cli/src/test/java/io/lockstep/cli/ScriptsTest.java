@@ -104,7 +104,7 @@ final class ScriptsTest {
                 "put k --help",
                 "put -h v",
                 "del -host",
-                "lock job df -h",
+                "lock job -h df",
                 "user add -hugo:x",
                 "snapshot restore -hourly.db"
             })

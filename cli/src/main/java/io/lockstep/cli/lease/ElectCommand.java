@@ -15,7 +15,6 @@ import io.lockstep.client.KvClient;
 import io.lockstep.client.Leadership;
 import io.lockstep.client.Lease;
 import io.lockstep.client.Observer;
-import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
@@ -84,17 +83,13 @@ final class ElectCommand extends ClientCommand {
     }
 
     private int campaign(KvClient client, String proposal) {
-        try (Lease lease = client.keys().openLease(Duration.ofSeconds(ttlSeconds))) {
-            Thread onShutdown = new Thread(lease::close);
-            Runtime.getRuntime().addShutdownHook(onShutdown);
+        return LockCommand.withLease(client, ttlSeconds, () -> {}, lease -> {
             try (Leadership leadership = win(client, proposal, lease)) {
                 print(InterruptibleWait.await(client.raw()
                         .range(GetOptions.DEFAULT.toRequest(leadership.key().getKey()))));
                 return LockCommand.awaitLoss("leadership", leadership.lost());
-            } finally {
-                InterruptibleWait.removeShutdownHook(onShutdown);
             }
-        }
+        });
     }
 
     private Leadership win(KvClient client, String proposal, Lease lease) {

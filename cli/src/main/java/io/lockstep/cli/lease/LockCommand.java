@@ -18,10 +18,17 @@ import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Stack;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,15 +37,16 @@ import picocli.CommandLine.Parameters;
         description = "Acquires a lock, and holds it until interrupted or until a given command exits.",
         footer = {
             "",
-            "COMMAND runs with ETCD_LOCK_KEY and ETCD_LOCK_REV set, and kv exits with its exit code. If kv is asked to"
-                    + " terminate, it keeps the lock until COMMAND has exited.",
+            "All words after the name of COMMAND are its arguments. It runs with ETCD_LOCK_KEY and ETCD_LOCK_REV set,"
+                    + " and kv exits with its exit code. If kv is asked to terminate, it keeps the lock until COMMAND"
+                    + " has exited.",
             "",
-            "If the lock is lost, kv says so at once, and its exit code is not 0. Another holder may then run, so"
-                    + " use --stop-on-loss unless COMMAND must never be interrupted.",
+            "If the lock is lost, kv stops COMMAND and its child processes, and exits with 1. It sends SIGTERM, and"
+                    + " after " + ProcessTree.GRACE_SECONDS + " seconds SIGKILL.",
             "",
             "Examples:",
-            "  kv lock jobs                                   holds the lock until Ctrl-C",
-            "  kv lock jobs --stop-on-loss -- ./nightly.sh    holds the lock while the script runs"
+            "  kv lock jobs                             holds the lock until Ctrl-C",
+            "  kv lock jobs --ttl 60 ./nightly.sh -v    holds the lock while the script runs"
         })
 final class LockCommand extends ClientCommand {
     private static final String KEY_VARIABLE = "ETCD_LOCK_KEY";
@@ -49,7 +57,11 @@ final class LockCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock.")
     String name = "";
 
-    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "The command to run while the lock is held.")
+    @Parameters(
+            index = "1..*",
+            paramLabel = "COMMAND",
+            parameterConsumer = RemainingWords.class,
+            description = "The command to run while the lock is held.")
     @Nullable
     List<String> command;
 
@@ -61,11 +73,18 @@ final class LockCommand extends ClientCommand {
             description = "If this process dies, the lock is released after this many seconds. Default: 10.")
     long ttlSeconds;
 
-    @Option(
-            names = "--stop-on-loss",
-            description = "If the lock is lost, stop COMMAND and its child processes: with SIGTERM, and after "
-                    + ProcessTree.GRACE_SECONDS + " seconds with SIGKILL.")
-    boolean stopOnLoss;
+    /** Takes all words from the command's name on, so that none of them is mistaken for an option of kv. */
+    static final class RemainingWords implements IParameterConsumer {
+        @Override
+        @SuppressWarnings("JdkObsolete") // picocli's interface has a Stack
+        public void consumeParameters(Stack<String> words, ArgSpec parameter, CommandSpec spec) {
+            List<String> command = new ArrayList<>();
+            while (!words.isEmpty()) {
+                command.add(words.pop());
+            }
+            parameter.setValue(command);
+        }
+    }
 
     /** Guards the two fields below, which the main thread and the shutdown hook both use. */
     private final Object starting = new Object();
@@ -85,20 +104,12 @@ final class LockCommand extends ClientCommand {
     /** Rejects an unsupported output format before waiting for the lock. */
     @Override
     public void check() {
-        if (stopOnLoss && command == null) {
-            throw CommandFailed.usage("--stop-on-loss needs a COMMAND to stop: write it after --");
-        }
         output.printer().get(console().buffer(), RangeResponse.getDefaultInstance());
     }
 
     @Override
     public int run(KvClient client, OutputBuffer out) {
-        try (Lease lease = client.keys().openLease(Duration.ofSeconds(ttlSeconds))) {
-            Thread onShutdown = new Thread(() -> {
-                awaitCommand();
-                lease.close();
-            });
-            Runtime.getRuntime().addShutdownHook(onShutdown);
+        return withLease(client, ttlSeconds, this::awaitCommand, lease -> {
             try (Lock lock = acquire(client, lease)) {
                 RangeResponse held =
                         InterruptibleWait.await(client.raw().range(GetOptions.DEFAULT.toRequest(lock.key())));
@@ -106,8 +117,30 @@ final class LockCommand extends ClientCommand {
                     throw new CommandFailed(lost("lock"));
                 }
                 return command == null ? hold(held, lock) : supervise(start(command, held), lock, client);
+            }
+        });
+    }
+
+    /**
+     * Runs the work under a lease, which is revoked at the end, or when a signal ends the process.
+     *
+     * @param onSignal runs before a signal revokes the lease, and may block
+     */
+    static int withLease(KvClient client, long ttlSeconds, Runnable onSignal, ToIntFunction<Lease> work) {
+        try (Lease lease = client.keys().openLease(Duration.ofSeconds(ttlSeconds))) {
+            AtomicBoolean revokedBySignal = new AtomicBoolean(); // set by the hook, read by the main thread
+            Thread hook = new Thread(() -> {
+                onSignal.run();
+                revokedBySignal.set(true);
+                lease.close();
+            });
+            Runtime.getRuntime().addShutdownHook(hook);
+            try {
+                return work.applyAsInt(lease);
+            } catch (ClientException | CommandFailed failed) {
+                throw revokedBySignal.get() ? InterruptibleWait.interrupted() : failed;
             } finally {
-                InterruptibleWait.removeShutdownHook(onShutdown);
+                InterruptibleWait.removeShutdownHook(hook);
             }
         }
     }
@@ -171,21 +204,17 @@ final class LockCommand extends ClientCommand {
     private int supervise(Process process, Lock lock, KvClient client) {
         try {
             InterruptibleWait.await(CompletableFuture.anyOf(process.onExit(), lock.lost()));
-            if (!process.isAlive()) {
-                // Ask isEnding last: the shutdown hook may release the lock during the check.
-                if (isStillHeld(lock, client) || isEnding()) {
-                    return process.exitValue();
-                }
-                console().error(lost("lock") + "; the command has ended, but another holder may have run next to it");
-            } else if (stopOnLoss) {
+            if (process.isAlive()) {
                 console().error(lost("lock") + "; stopping the command");
                 ProcessTree.stop(process, KEY_VARIABLE + "=" + lock.key().toStringUtf8());
                 return CommandFailed.FAILED;
-            } else {
-                console().error(lost("lock") + "; the command continues without it (--stop-on-loss would stop it)");
             }
-            int exitCode = InterruptibleWait.await(process.onExit()).exitValue();
-            return exitCode == CommandFailed.DONE ? CommandFailed.FAILED : exitCode;
+            // Ask isEnding last: the shutdown hook may release the lock during the check.
+            if (isStillHeld(lock, client) || isEnding()) {
+                return process.exitValue();
+            }
+            console().error(lost("lock") + "; the command has ended, but another holder may have run next to it");
+            return process.exitValue() == CommandFailed.DONE ? CommandFailed.FAILED : process.exitValue();
         } finally {
             process.destroy();
             InterruptibleWait.await(process.onExit());

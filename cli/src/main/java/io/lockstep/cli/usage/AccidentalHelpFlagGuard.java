@@ -8,8 +8,7 @@ import picocli.CommandLine.ParseResult;
 
 /**
  * Keeps a command from exiting with success, having done nothing, because its data looks like the help option. Picocli
- * mistakes the value in {@code kv put k -hQ7} and the last word of {@code kv lock job df -h} for that option, and then
- * ignores all other words.
+ * mistakes the value in {@code kv put k -hQ7} for that option, and then ignores all other words.
  */
 public final class AccidentalHelpFlagGuard implements IExecutionStrategy {
     private static final Set<String> HELP = Set.of("-h", "-help", "--help");
