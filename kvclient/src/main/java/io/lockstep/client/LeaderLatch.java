@@ -9,6 +9,7 @@ import io.lockstep.client.internal.lock.ElectionCandidate;
 import io.lockstep.client.internal.lock.LockQueueEntry;
 import io.lockstep.client.internal.lock.ManagedLockAcquisition;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -17,9 +18,10 @@ import java.util.function.Consumer;
  *
  * <pre>{@code
  * LeaderLatch latch = keys.latch("reporter").start();
- * if (latch.isLeader()) {
- *     keys.commit(Txn.when(latch.leads()).then(Op.put("report", "done")));
- * }
+ * latch.term().ifPresent(term -> {
+ *     String report = "orders: " + keys.list("orders/").count();
+ *     keys.commit(Txn.when(term.leads()).then(Op.put("report", report)));
+ * });
  * }</pre>
  *
  * <p>If the cluster refuses the campaign, for example for lack of a permission, the latch keeps trying. It passes the
@@ -29,6 +31,33 @@ import java.util.function.Consumer;
 public final class LeaderLatch implements AutoCloseable {
     private final ElectionCandidate candidate;
     private final Compare never;
+
+    /**
+     * One uninterrupted period in which a latch leads. A term that has ended never resumes, even if its latch leads
+     * again. Thread safe.
+     */
+    public static final class Term {
+        private final LockQueueEntry entry;
+
+        private Term(LockQueueEntry entry) {
+            this.entry = entry;
+        }
+
+        /** Returns a condition that is true until this term ends. It works in the transactions of every keyspace. */
+        public Compare leads() {
+            return Compare.whole(entry.held());
+        }
+
+        /** Returns a fencing token for other systems. Each later term, of any latch with this name, has a higher one. */
+        public long revision() {
+            return entry.token();
+        }
+
+        /** Like {@link LeaderLatch#isLeader}, but once the result is false, it stays false. */
+        public boolean isLeader() {
+            return entry.isHeld();
+        }
+    }
 
     LeaderLatch(ClientComponents parts, KeyspaceBackend backend, String name, String value) {
         ByteString stored = backend.prefix().nonEmptyName(name);
@@ -92,6 +121,14 @@ public final class LeaderLatch implements AutoCloseable {
     public long revision() {
         LockQueueEntry entry = candidate.leading();
         return entry == null ? 0 : entry.token();
+    }
+
+    /**
+     * Returns the current term, or nothing if this latch {@linkplain #isLeader does not lead}. A task begins with this
+     * call, and fences all its writes with the result.
+     */
+    public Optional<Term> term() {
+        return Optional.ofNullable(candidate.leading()).map(Term::new);
     }
 
     /** Waits until this latch leads. Returns false after the timeout, or if the latch is stopped meanwhile. */

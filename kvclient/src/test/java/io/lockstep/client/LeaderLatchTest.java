@@ -36,15 +36,15 @@ final class LeaderLatchTest extends WithCompetingClients {
     void latches_ofOneClient_leadInTurnAndMayStartAgain() throws InterruptedException {
         LeaderLatch first = keys.latch("l", "first");
         LeaderLatch second = keys.latch("l", "second");
-        assertThat(holds(first.leads())).isFalse();
+        assertThat(first.term()).isEmpty();
         assertThat(first.start().start().await(Duration.ofSeconds(Long.MAX_VALUE)))
                 .isTrue();
         second.start();
         awaitKeys("l/", 2);
-        Compare firstTerm = first.leads();
+        Compare firstTerm = first.term().orElseThrow().leads();
 
         assertThat(holds(firstTerm)).isTrue();
-        assertThat(holds(second.leads())).isFalse();
+        assertThat(second.term()).isEmpty();
         assertThat(second.await(Duration.ZERO)).isFalse();
         assertThat(keys.leader("l").map(KeyValue::value)).contains("first");
         first.stop();
@@ -62,17 +62,15 @@ final class LeaderLatchTest extends WithCompetingClients {
         Leadership first = keys.campaign("l", "first", keys.openLease(TTL), LONG);
         latch.start();
         awaitKeys("l/", 2);
-        assertThat(latch.revision()).isZero();
 
         first.close();
         assertThat(latch.await(LONG)).isTrue();
-        long second = latch.revision();
+        long second = latch.term().orElseThrow().revision();
         latch.stop();
         Leadership third = keys.campaign("l", "third", keys.openLease(TTL), LONG);
 
         assertThat(first.revision()).isPositive().isLessThan(second);
         assertThat(third.revision()).isGreaterThan(second);
-        assertThat(latch.revision()).isZero();
     }
 
     @Test
@@ -99,16 +97,20 @@ final class LeaderLatchTest extends WithCompetingClients {
     }
 
     @Test
-    void leader_whoseKeyIsDeleted_campaignsAgain() throws InterruptedException {
+    void leader_whoseKeyIsDeleted_leadsAgainInANewTermThatFencesTheOldOne() throws InterruptedException {
         BlockingQueue<Boolean> changes = new LinkedBlockingQueue<>();
         LeaderLatch latch = keys.latch("l").onChange(changes::add).start();
         assertThat(next(changes)).isTrue();
+        LeaderLatch.Term old = latch.term().orElseThrow();
 
         keys.delete(KeyRange.prefix("l/"));
 
         assertThat(next(changes)).isFalse();
         assertThat(next(changes)).isTrue();
-        assertThat(holds(latch.leads())).isTrue();
+        LeaderLatch.Term current = latch.term().orElseThrow();
+        assertThat(current.isLeader() && holds(current.leads())).isTrue();
+        assertThat(old.isLeader() || holds(old.leads())).isFalse();
+        assertThat(old.revision()).isPositive().isLessThan(current.revision());
     }
 
     @Test
@@ -122,7 +124,7 @@ final class LeaderLatchTest extends WithCompetingClients {
         assertThat(other.await(LONG)).isTrue();
 
         assertThat(cutOff.isLeader()).isFalse();
-        assertThat(holds(cutOff.leads())).isFalse();
+        assertThat(cutOff.term()).isEmpty();
         link.heal();
         other.stop();
         assertThat(cutOff.await(LONG)).isTrue();

@@ -158,11 +158,13 @@ final class MutexTest extends WithCompetingClients {
         assertThat(keys.commit(Txn.when(mutex.held())).succeeded()).isFalse();
         awaitLoss(mutex);
         assertThatThrownBy(mutex::lock).isInstanceOf(LockLost.class);
+        Compare afterTheLoss = mutex.held();
         assertThatThrownBy(mutex::unlock)
                 .isInstanceOf(LockLost.class)
                 .hasMessageContaining("\"m\" was lost")
                 .hasMessageContaining("its key was deleted");
         assertThat(mutex.tryLock(LONG)).isTrue();
+        assertThat(keys.commit(Txn.when(afterTheLoss)).succeeded()).isFalse();
     }
 
     private static void awaitLoss(Mutex mutex) {

@@ -117,12 +117,12 @@ class TheatreTest {
     record Report(Keyspace keys, LeaderLatch latch) {
         @Scheduled(fixedDelay = 1000)
         void write() {
-            if (latch.isLeader()) {
-                Txn report = Txn.when(latch.leads()).then(Op.put("report", "done"));
+            latch.term().ifPresent(term -> {
+                Txn report = Txn.when(term.leads()).then(Op.put("report", "done"));
                 if (!keys.commit(report).succeeded()) {
                     System.out.println("leadership lost, nothing written");
                 }
-            }
+            });
         }
     }
 

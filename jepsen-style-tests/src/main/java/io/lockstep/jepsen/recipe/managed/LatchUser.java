@@ -62,39 +62,37 @@ final class LatchUser implements Runnable {
         try (LeaderLatch running = latch.start()) {
             while (!ledAgain && running.isRunning()) {
                 Wait.millis(POLL_MILLIS);
-                Compare leads = latch.leads();
-                if (stillLeads(leads)) {
+                latch.term().ifPresent(current -> {
                     boolean isHealed = !context.keepGoing().getAsBoolean();
                     LockOrPermitHold term =
-                            lead(leads, isHealed ? 0 : context.random().nextInt(MAX_TERM_MILLIS));
+                            lead(current, isHealed ? 0 : context.random().nextInt(MAX_TERM_MILLIS));
                     terms.add(term);
                     ledAgain = isHealed && term.marks().get(0).outcome() == FencedWriteOutcome.DONE;
-                }
+                });
             }
         }
     }
 
-    /**
-     * Returns whether the same term continues. The latch may lose a term and win the next between two polls, but each
-     * term has its own fencing condition.
-     */
-    private boolean stillLeads(Compare leads) {
-        return latch.isLeader()
-                && Txn.when(latch.leads()).toRequest().equals(Txn.when(leads).toRequest());
+    /** Asks the latch itself, so that the checker sees every moment at which it offers this term to a task. */
+    private boolean stillLeads(LeaderLatch.Term term) {
+        return latch.term()
+                .filter(current -> current.revision() == term.revision())
+                .isPresent();
     }
 
     /**
      * Runs one term as the leader. It never blocks on a write, so it notices every moment at which the latch claims to
      * lead.
      */
-    private LockOrPermitHold lead(Compare leads, int millis) {
+    private LockOrPermitHold lead(LeaderLatch.Term term, int millis) {
+        Compare leads = term.leads();
         long acquiredNanos = System.nanoTime();
         long heldNanos = acquiredNanos - 1;
         String holder = context.name() + "-" + terms.size();
         List<CompletableFuture<LockOrPermitHold.FencedWrite>> marks =
                 new ArrayList<>(List.of(writeFenced(leads, holder + ".0")));
         boolean getsCutOff = terms.size() % EVERY_SO_MANY_TERMS_IS_CUT_OFF == 0;
-        for (long nowNanos = acquiredNanos; stillLeads(leads); nowNanos = System.nanoTime()) {
+        for (long nowNanos = acquiredNanos; stillLeads(term); nowNanos = System.nanoTime()) {
             heldNanos = nowNanos;
             boolean isAnswered = marks.get(marks.size() - 1).isDone();
             boolean isOver =
