@@ -59,7 +59,7 @@ final class ManualProgramsTest {
                         "(Txn \\w+ = )Txn\\.when\\((mutex\\.held|term\\.leads)\\(\\)\\)\\.then",
                         "pause(1000); $1Txn.of");
 
-        RunResult run = run(unfenced, "pause-copy", 1, 60);
+        RunResult run = run(unfenced, "pause-copy", 1, 120);
 
         assertThat(TextReport.conclusion(run)).contains("increments", "verdict: INVALID");
     }
