@@ -34,7 +34,8 @@ final class TestCommandOptions {
                 "compaction: compacted revisions can't be read, and all others can",
                 "mix: all kinds of reads and writes on the same keys, with watches, leases and locks",
                 "sites: a cluster and its standby behave like one store",
-                "shared: two sites that both write converge, and neither lose nor revive a write"
+                "shared: two sites that both write converge, and neither lose nor revive a write",
+                "timelines: revisions, fencing tokens and Java watches stay correct when history is lost"
             })
     String workload = "register";
 
@@ -66,6 +67,7 @@ final class TestCommandOptions {
                 "operator: an operator restores the cluster, wipes disks or changes settings",
                 "operator-sites: an operator restores or wipes a site, or aborts a switch (needs -w sites)",
                 "shared: the link between two writing sites fails, or a site fails or is restored (needs -w shared)",
+                "timelines: a restore, a wipe, a drill and a promotion, with default options (needs -w timelines)",
                 "mixed: two faults at the same time"
             })
     String nemesis = "partition,kill";
@@ -148,10 +150,12 @@ final class TestCommandOptions {
             throw new IllegalArgumentException(
                     "--nemesis: the workload compaction compacts by itself: leave compact out");
         }
-        if (!WorkloadCatalog.hasSites(workload)
-                && faults.stream()
-                        .anyMatch(fault -> fault.group().isOfSites() && fault.group() != FaultKind.Group.SHARED)) {
-            throw new IllegalArgumentException("--nemesis: faults of two sites need the workload sites");
+        for (FaultKind fault : faults) {
+            FaultKind.Group group = fault.group();
+            String needed = group == FaultKind.Group.TIMELINES ? group.label() : "sites";
+            if (group.isOfSites() && group != FaultKind.Group.SHARED && !workload.equals(needed)) {
+                throw new IllegalArgumentException("--nemesis: " + fault.label() + " needs the workload " + needed);
+            }
         }
         if (workload.equals("session") && faults.contains(FaultKind.CLUSTER_RESTORED)) {
             throw new IllegalArgumentException(

@@ -75,9 +75,10 @@ public final class Cluster implements AutoCloseable {
     private final OrphanedRunCleaner cleaner;
     private final List<MemberProcess> members = new ArrayList<>();
     private @Nullable StandbySite standby;
-    /** This field and the next two are written by the thread that injects faults, and read by other threads. */
+    /** This field and the next three are written by the thread that injects faults, and read by other threads. */
     private final List<RequestedCompaction> compactions = new CopyOnWriteArrayList<>();
 
+    private final List<DataLoss> losses = new CopyOnWriteArrayList<>();
     private final List<String> violations = new CopyOnWriteArrayList<>();
     private volatile Set<PartitionableNetwork.Link> cut = Set.of();
     private final Thread hook = new Thread(this::removeQuietly, "jepsen-cleanup");
@@ -476,6 +477,15 @@ public final class Cluster implements AutoCloseable {
 
     public List<RequestedCompaction> compactions() {
         return List.copyOf(compactions);
+    }
+
+    /** Records that the leading site is dead, and that the next one may lack its newest writes, or all of them. */
+    public void recordLoss(boolean wiped) {
+        losses.add(new DataLoss(System.nanoTime(), wiped));
+    }
+
+    public List<DataLoss> losses() {
+        return List.copyOf(losses);
     }
 
     /** Records that a server has broken a guarantee. {@link #unexpectedEvents} reports it. */

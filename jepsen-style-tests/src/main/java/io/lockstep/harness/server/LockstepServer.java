@@ -67,6 +67,15 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
         return new LockstepServer(program, ServerKind.merged(extraFlags, flags), plantedBug);
     }
 
+    /** Returns the command that runs {@code kv} of the same build. */
+    public List<String> kv() {
+        List<String> command = new ArrayList<>(program.subList(0, program.size() - 1));
+        if (file().isEmpty()) {
+            command.add("io.lockstep.cli.Kv");
+        }
+        return command;
+    }
+
     public LockstepServer withPlantedBug(String name) {
         return new LockstepServer(program, extraFlags, name);
     }

@@ -110,12 +110,15 @@ public final class FaultMatrix {
      */
     private static List<MatrixCell> allPairs(int round) {
         List<MatrixCell> cells = new ArrayList<>();
-        List<Group> groups = Group.ofServers();
+        // The workload "timelines" and its group run only with each other, so they don't take part in the rotation.
+        List<Group> groups = Group.ofServers().stream()
+                .filter(group -> group != Group.TIMELINES)
+                .toList();
         for (int shift = 0; shift < groups.size(); shift++) {
             for (int row = 0; row < WorkloadCatalog.NAMES.size(); row++) {
                 String workload = WorkloadCatalog.NAMES.get(row);
                 Group group = groups.get((row + shift) % groups.size());
-                if (makesSense(workload, group)) {
+                if (makesSense(workload, group) && !WorkloadCatalog.losesHistory(workload)) {
                     long seed = (long) SEEDS * (round + 1) + 100L * row + group.ordinal();
                     MatrixCell cell = MatrixCell.of(workload, group.label(), seconds(group), seed);
                     boolean withFive = group == Group.RING || (cells.size() + round) % FIVE_EVERY == 0;
@@ -125,6 +128,8 @@ public final class FaultMatrix {
                 }
             }
         }
+        String timelines = Group.TIMELINES.label();
+        cells.add(MatrixCell.of(timelines, timelines, seconds(Group.TIMELINES), (long) SEEDS * (round + 1)));
         return cells;
     }
 
@@ -137,6 +142,7 @@ public final class FaultMatrix {
             case SLOW, CPU -> 3 * SOAK_SECONDS;
             case MTU, FIREWALL -> SOAK_SECONDS + 1;
             case OPERATOR, SHARED -> 5 * SOAK_SECONDS;
+            case TIMELINES -> 3 * SOAK_SECONDS - 2;
             case OPERATOR_SITES -> 8 * SOAK_SECONDS;
             default -> SOAK_SECONDS;
         };

@@ -221,6 +221,10 @@ public enum FaultKind {
     NAMES_SWAPPED(Group.NAMES, FaultTarget.TWO, false, DialFaults::swappedNames),
     NAME_MISDIRECTED(Group.NAMES, FaultTarget.LEADER_OR_ONE, true, DialFaults::misdirectedName),
 
+    BACKUP_RESTORED(Group.TIMELINES, FaultTarget.ALL, false, TimelineFaults::restored),
+    SITES_WIPED(Group.TIMELINES, FaultTarget.ALL, false, TimelineFaults::wiped),
+    DRILL(Group.TIMELINES, FaultTarget.ALL, false, TimelineFaults::drill),
+    FAILOVER(Group.TIMELINES, FaultTarget.NONE, false, SiteFailoverFault::dead),
     PAUSE_COPY(Group.COPIES, FaultTarget.NONE, true, CopyFault::pause),
     CUT_COPY(Group.COPIES, FaultTarget.NONE, true, CopyFault::cut),
 
@@ -290,6 +294,8 @@ public enum FaultKind {
         FIREWALL(ClusterFeature.FIREWALLS),
         /** Host names lead to the wrong member. A {@link WritePauseMeter} counts what that costs. */
         NAMES(ClusterFeature.NAMES),
+        /** A restore, a wipe, a drill and a promotion, under Java clients that list both sites. */
+        TIMELINES(ClusterFeature.STANDBY),
         /** Faults of one copy of the user's program, in {@code kv jepsen run}. */
         COPIES,
         /** Faults that no client library can hide from the user's program. */
@@ -492,7 +498,7 @@ public enum FaultKind {
     int repairMillis() {
         return switch (group) {
             case CPU -> restartsUnderLimit() ? 15_000 : 0;
-            case OPERATOR -> 8_000;
+            case OPERATOR, TIMELINES -> 8_000;
             case OPERATOR_SITES -> 14_000;
             case SHARED -> this == PEER_RESTORED ? 8_000 : 0;
             default -> 0;
@@ -517,6 +523,7 @@ public enum FaultKind {
                     OPERATOR,
                     OPERATOR_SITES,
                     SHARED,
+                    TIMELINES,
                     NAMES -> false;
             case DISK -> this != DISK_SYNC_FAILS;
             // etcd does not reject the second of two concurrent removals.

@@ -97,6 +97,7 @@ final class SiteFailoverFault implements Fault {
         if (dead) {
             problems = problems.and(cluster.kill(cluster.nodes()))
                     .and(sites.standby().siteLink().restore());
+            sites.recordLoss(false);
         }
         ProblemList promoted = ClusterFaults.retryWithin(Nemesis.RECOVERY, "the standby was not promoted", () -> {
             sentNanos = Math.min(sentNanos, System.nanoTime());

@@ -37,8 +37,8 @@ final class WipedSourceFault implements Fault {
     private final Cluster cluster;
     private final Cluster standby;
     private final List<Integer> nodes;
-    /** The empty store's revision, raised by the writer threads and read by the nemesis thread. */
-    private final AtomicLong written = new AtomicLong();
+    /** The revision that the empty store has reached. */
+    private long written;
 
     private @Nullable NodeBackup backup;
 
@@ -62,12 +62,7 @@ final class WipedSourceFault implements Fault {
     @Override
     public ProblemList sustain(long millis) throws IOException {
         long newest = backup().revision();
-        long deadline = System.nanoTime() + MAX_WRITING.toNanos();
-        try (NodeClient client = new NodeClient(cluster.host(1), ClientPortFirewall.OPERATOR_PORT)) {
-            Parallel.each(
-                    IntStream.range(0, WRITERS).boxed().toList(),
-                    writer -> writeUpTo(client, newest + REVISIONS_AHEAD, deadline));
-        }
+        written = writePast(cluster, newest);
         ProblemList problems = Fault.super
                 .sustain(millis)
                 .and(ClusterFaults.retryWithin(
@@ -77,10 +72,22 @@ final class WipedSourceFault implements Fault {
             cluster.recordViolation(
                     "the standby took changes of a wiped source: it is at revision " + reached + ", not " + newest);
         }
-        return problems.and(ProblemList.unless(written.get() > 0, "the wiped source accepted no write"));
+        return problems.and(ProblemList.unless(written > 0, "the wiped source accepted no write"));
     }
 
-    private void writeUpTo(NodeClient client, long revision, long deadlineNanos) {
+    /** Writes to a wiped site through the operator's port until it has passed a revision. Returns its revision. */
+    static long writePast(Cluster site, long revision) {
+        AtomicLong written = new AtomicLong();
+        long deadline = System.nanoTime() + MAX_WRITING.toNanos();
+        try (NodeClient client = new NodeClient(site.host(1), ClientPortFirewall.OPERATOR_PORT)) {
+            Parallel.each(
+                    IntStream.range(0, WRITERS).boxed().toList(),
+                    writer -> writeUpTo(client, written, revision + REVISIONS_AHEAD, deadline));
+        }
+        return written.get();
+    }
+
+    private static void writeUpTo(NodeClient client, AtomicLong written, long revision, long deadlineNanos) {
         while (written.get() < revision && System.nanoTime() - deadlineNanos < 0) {
             try {
                 written.accumulateAndGet(

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param recipes null unless the kind is {@code RECIPES}
  * @param managed null unless the kind is {@code MANAGED}
  * @param numbered null unless the kind is {@code NUMBERED}
+ * @param timelines null unless the kind is {@code TIMELINES}
  */
 public record ParticipantHistory(
         Kind kind,
@@ -48,7 +49,8 @@ public record ParticipantHistory(
         List<LockHold> locks,
         @Nullable RecipeHistory recipes,
         @Nullable ManagedRecipeHistory managed,
-        @Nullable NumberedWriteHistory numbered) {
+        @Nullable NumberedWriteHistory numbered,
+        @Nullable TimelineHistory timelines) {
     /** The kind of participant. */
     public enum Kind {
         WATCHES,
@@ -56,7 +58,8 @@ public record ParticipantHistory(
         LOCKS,
         RECIPES,
         MANAGED,
-        NUMBERED
+        NUMBERED,
+        TIMELINES
     }
 
     public ParticipantHistory {
@@ -66,19 +69,23 @@ public record ParticipantHistory(
     }
 
     ParticipantHistory(Kind kind, List<WatchRecord> watches, List<LeaseLifetime> leases, List<LockHold> locks) {
-        this(kind, watches, leases, locks, null, null, null);
+        this(kind, watches, leases, locks, null, null, null, null);
     }
 
     static ParticipantHistory ofRecipes(RecipeHistory recipes) {
-        return new ParticipantHistory(Kind.RECIPES, List.of(), List.of(), List.of(), recipes, null, null);
+        return new ParticipantHistory(Kind.RECIPES, List.of(), List.of(), List.of(), recipes, null, null, null);
     }
 
     static ParticipantHistory ofManaged(ManagedRecipeHistory managed) {
-        return new ParticipantHistory(Kind.MANAGED, List.of(), List.of(), List.of(), null, managed, null);
+        return new ParticipantHistory(Kind.MANAGED, List.of(), List.of(), List.of(), null, managed, null, null);
     }
 
     static ParticipantHistory ofNumbered(NumberedWriteHistory numbered) {
-        return new ParticipantHistory(Kind.NUMBERED, List.of(), List.of(), List.of(), null, null, numbered);
+        return new ParticipantHistory(Kind.NUMBERED, List.of(), List.of(), List.of(), null, null, numbered, null);
+    }
+
+    static ParticipantHistory ofTimelines(TimelineHistory timelines) {
+        return new ParticipantHistory(Kind.TIMELINES, List.of(), List.of(), List.of(), null, null, null, timelines);
     }
 
     /** The content of the saved file. */
@@ -98,6 +105,7 @@ public record ParticipantHistory(
             case LOCKS -> List.of(LockChecker.check(locks, log, tolerances));
             case RECIPES -> Objects.requireNonNull(recipes).check(log, tolerances::shortest);
             case NUMBERED -> List.of(Objects.requireNonNull(numbered).check(log, tolerances::faultFreeNanos));
+            case TIMELINES -> Objects.requireNonNull(timelines).check();
             case MANAGED -> Objects.requireNonNull(managed).check(log, tolerances::shortest);
         };
     }

@@ -24,6 +24,9 @@ import java.util.Optional;
 
 /** Runs the checkers on a history, either at the end of a run or later from the run's files. */
 public final class CheckerRunner {
+    /** Stands for the log of a workload whose faults discard history. */
+    static final EventLog NO_LOG = new EventLog(List.of(), 0);
+
     private CheckerRunner() {}
 
     /**
@@ -63,6 +66,9 @@ public final class CheckerRunner {
         }
         Path log = file.resolveSibling(HistoryFile.LOG);
         Path participants = file.resolveSibling(HistoryFile.PARTICIPANTS);
+        if (WorkloadCatalog.losesHistory(workload.name())) {
+            return ParticipantHistory.checkFile(participants, NO_LOG);
+        }
         Optional<EventLog> changes = Files.exists(log) ? Optional.of(HistoryFile.readLog(log)) : Optional.empty();
         PromotionHistoryRewriter promotions = HistoryFile.readPromotions(file.resolveSibling(HistoryFile.PROMOTIONS));
         List<CheckResult> results = of(workload, input, changes, promotions);

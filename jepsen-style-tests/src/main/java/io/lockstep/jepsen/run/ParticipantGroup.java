@@ -9,6 +9,7 @@ import io.lockstep.jepsen.participant.LockParticipant;
 import io.lockstep.jepsen.participant.Participant;
 import io.lockstep.jepsen.participant.ParticipantHistory;
 import io.lockstep.jepsen.participant.RecipeParticipant;
+import io.lockstep.jepsen.participant.TimelineParticipant;
 import io.lockstep.jepsen.participant.WatchParticipant;
 import io.lockstep.jepsen.recipe.numbered.NumberedWriteRunner;
 import io.lockstep.jepsen.workload.BackgroundWorkload;
@@ -41,6 +42,7 @@ record ParticipantGroup(List<Participant> all) implements AutoCloseable {
                     case BackgroundWorkload.RECIPES -> List.of(recipes(hosts, seed));
                     case BackgroundWorkload.MANAGED -> List.of(managed(hosts, seed));
                     case BackgroundWorkload.ONCE -> List.of(numbered(hosts, options));
+                    case BackgroundWorkload.TIMELINES -> List.of(new TimelineParticipant(cluster));
                     case MixWorkload.NAME ->
                         List.of(
                                 watchers(hosts, MixWorkload.SOME_KEY, cluster, seed),

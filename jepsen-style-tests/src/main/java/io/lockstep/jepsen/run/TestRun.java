@@ -179,6 +179,9 @@ public final class TestRun {
                         .ifPresent(livenessProblems::add);
                 if (cluster.shares()) {
                     readSites(cluster);
+                } else if (WorkloadCatalog.losesHistory(workload.name())) {
+                    participants.settle();
+                    judge(participants.histories(0), CheckerRunner.NO_LOG, tolerances(cluster, states, originNanos));
                 } else {
                     participants.settle();
                     leaseProber.stop();
@@ -282,7 +285,7 @@ public final class TestRun {
      * recorder without watches.
      */
     private EventLogRecorder logRecorder(Cluster cluster) {
-        if (cluster.shares()) {
+        if (cluster.shares() || WorkloadCatalog.losesHistory(workload.name())) {
             return new EventLogRecorder(List.of(), Cluster.CLIENT_PORT);
         }
         if (cluster.hasStandby()) {
@@ -388,7 +391,9 @@ public final class TestRun {
         CheckerInput input = new CheckerInput(history, observed.originNanos(), observed.lives());
         results.addAll(CheckerRunner.of(workload, input, observed.log(), observed.promotions()));
         finalState.ifPresent(sites -> results.addAll(SharedPrefixCheckers.of(input, sites)));
-        if (!options.staleAsLinearizable() && !WorkloadCatalog.shares(workload.name())) {
+        if (!options.staleAsLinearizable()
+                && !WorkloadCatalog.shares(workload.name())
+                && !WorkloadCatalog.losesHistory(workload.name())) {
             results.add(StalenessChecker.check(
                     observed.promotions().surviving(history),
                     observed.originNanos(),

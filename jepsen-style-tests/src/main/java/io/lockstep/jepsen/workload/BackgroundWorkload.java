@@ -15,8 +15,13 @@ public final class BackgroundWorkload implements Workload {
     public static final String RECIPES = "recipes";
     public static final String MANAGED = "managed";
     public static final String ONCE = "once";
+    public static final String TIMELINES = "timelines";
     /** The prefix of the keys that only participants change. */
     public static final String OTHERS_PREFIX = "l/";
+    /** The key that the participants of {@link #TIMELINES} swap. They write only positive numbers. */
+    public static final String CHAIN_KEY = OTHERS_PREFIX + "chain";
+    /** The value that a drill writes to that key at the detached site. */
+    public static final String OF_DRILL = "-1";
 
     /** The prefix of the keys in which the Java client records that an update or a transaction has happened. */
     private static final String IDEMPOTENCY_KEY_PREFIX =

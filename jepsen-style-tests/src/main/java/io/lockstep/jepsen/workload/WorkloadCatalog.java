@@ -23,7 +23,8 @@ public final class WorkloadCatalog {
             BackgroundWorkload.RECIPES,
             BackgroundWorkload.MANAGED,
             SharedPrefixWorkload.NAME,
-            BackgroundWorkload.ONCE);
+            BackgroundWorkload.ONCE,
+            BackgroundWorkload.TIMELINES);
 
     private WorkloadCatalog() {}
 
@@ -35,7 +36,8 @@ public final class WorkloadCatalog {
                     AckWorkload.NAME,
                     StandbyWorkload.NAME,
                     SharedPrefixWorkload.NAME,
-                    BackgroundWorkload.ONCE -> true;
+                    BackgroundWorkload.ONCE,
+                    BackgroundWorkload.TIMELINES -> true;
             default -> false;
         };
     }
@@ -50,9 +52,14 @@ public final class WorkloadCatalog {
         return name.equals(SharedPrefixWorkload.NAME);
     }
 
+    /** Returns whether the faults discard history, so that only the participants' records can be checked. */
+    public static boolean losesHistory(String name) {
+        return name.equals(BackgroundWorkload.TIMELINES);
+    }
+
     /** Returns false if the checks need the restarts, promotions or restores, which only a finished test saves. */
     public static boolean canBeJudgedUnfinished(String name) {
-        return !hasSites(name) && !shares(name) && !name.equals(AckWorkload.NAME);
+        return !hasSites(name) && !shares(name) && !losesHistory(name) && !name.equals(AckWorkload.NAME);
     }
 
     /** Returns whether the workload's checks depend on time, and so need clocks within the allowed drift. */
@@ -114,7 +121,8 @@ public final class WorkloadCatalog {
                     BackgroundWorkload.LOCK,
                     BackgroundWorkload.RECIPES,
                     BackgroundWorkload.MANAGED,
-                    BackgroundWorkload.ONCE -> new BackgroundWorkload(name);
+                    BackgroundWorkload.ONCE,
+                    BackgroundWorkload.TIMELINES -> new BackgroundWorkload(name);
             case CompactionWorkload.NAME -> new CompactionWorkload();
             case MixWorkload.NAME -> new MixWorkload();
             case StandbyWorkload.NAME -> new StandbyWorkload(threads);
