@@ -12,6 +12,7 @@ import io.lockstep.jepsen.workload.BackgroundWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -26,6 +27,9 @@ final class TimelineFaults {
     private static final int WRITES = 30;
     /** Longer than a Java client waits before it tries another endpoint, and than a call's default timeout. */
     private static final int OUTAGE_MILLIS = 6_000;
+
+    /** Allows for the start of a JVM on a busy machine. */
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
 
     private static final int POLL_MILLIS = 50;
 
@@ -44,6 +48,9 @@ final class TimelineFaults {
                             .and(awaitUsers(cluster));
                 },
                 () -> {
+                    if (!Files.exists(folder(cluster).resolve(BACKUP))) {
+                        return ProblemList.of("no backup was made");
+                    }
                     ProblemList killed = cluster.kill(nodes);
                     cluster.recordLoss(false);
                     return killed.and(ProblemList.ofEach(nodes, node -> restore(cluster, node)))
@@ -144,7 +151,7 @@ final class TimelineFaults {
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCDCTL_"));
         ServerProcess process =
                 ServerProcess.start(builder.directory(folder(cluster).toFile()), log);
-        if (!Wait.until(Nemesis.RECOVERY, POLL_MILLIS, () -> !process.isAlive()) || process.exitCode() != 0) {
+        if (!Wait.until(COMMAND_TIMEOUT, POLL_MILLIS, () -> !process.isAlive()) || process.exitCode() != 0) {
             process.kill();
             throw new IOException("\"kv " + String.join(" ", words) + "\" failed: see " + log);
         }
