@@ -69,7 +69,7 @@ final class CurrentBackupTest {
                                     .snapshot(SnapshotRequest.getDefaultInstance())
                                     .next())
                             .isInstanceOf(StatusRuntimeException.class)
-                            .hasMessageContaining("no leader"));
+                            .hasMessageContainingAll("FAILED_PRECONDITION", "no leader"));
 
             assertBackupHasAWriteThatMemberLacks(cluster, cut);
             plain.join();

@@ -156,6 +156,10 @@ public enum KvError {
             "lockstep: request ids, add and ttl need feature level 3: once all members run the new version, run kv upgrade finish"),
     /** The message adds the cause. */
     NOT_EXPORTABLE(Code.FAILED_PRECONDITION, "lockstep: the data can't be saved in etcd's format"),
+    /** The message adds the cause. After Unavailable, etcdctl would ask the same member again for ever. */
+    BACKUP_NOT_CURRENT(
+            Code.FAILED_PRECONDITION,
+            "lockstep: this member can't prove that it is up to date, so take the backup from another one"),
     /** The message adds what is wrong. */
     BATCH_INVALID(Code.INVALID_ARGUMENT, "lockstep: invalid numbered write"),
     TICKET_EXPIRED(

@@ -255,6 +255,10 @@ final class ErrorsPageTest {
                     KvError.NOT_EXPORTABLE),
             row(
                     Retry.SAFE_AFTER_A_FIX,
+                    "The node makes no [backup](../operate/backups.md), because it may lack acknowledged writes",
+                    KvError.BACKUP_NOT_CURRENT),
+            row(
+                    Retry.SAFE_AFTER_A_FIX,
                     "The client's session began in another cluster, or before this cluster was restored or replaced."
                             + " Start a new session",
                     KvError.OTHER_CLUSTER),

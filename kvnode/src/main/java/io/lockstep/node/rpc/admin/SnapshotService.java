@@ -11,6 +11,8 @@ import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.version.EtcdApiVersion;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.BackupChunkSource;
 import io.lockstep.node.rpc.MemberMaintenance;
 import io.lockstep.node.rpc.RpcDefinition;
@@ -23,6 +25,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +69,12 @@ public final class SnapshotService {
         // Lockstep's released clients don't name themselves, and they must never get less than a full backup.
         boolean forEtcdsClient = !call.opened().isFromGrpcJava();
         return reads.awaitKeys(call.beginRequest())
+                .exceptionally(failure -> {
+                    throw KvException.causeOf(failure) instanceof KvException.Failed failed
+                            ? new KvException.Rejected(
+                                    KvError.BACKUP_NOT_CURRENT, failed.error().text())
+                            : new CompletionException(KvException.causeOf(failure));
+                })
                 .thenCompose(isCurrent ->
                         isCurrent ? member.openBackup(forEtcdsClient) : member.openStaleBackup(forEtcdsClient));
     }
