@@ -9,6 +9,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.client.internal.backend.KeyPrefix;
+import io.lockstep.client.internal.call.ValueEncoder;
 import java.util.function.Function;
 
 /** One operation of a transaction, also called a step. */
@@ -62,7 +63,8 @@ public final class Op {
     public static <V> Op put(String key, V value, Codec<V> codec, PutOptions options) {
         requireNonNull(key, "key");
         requireNonNull(codec, "codec");
-        return put(ByteString.copyFromUtf8(key), ByteString.copyFrom(codec.encode(value)), options);
+        ByteString bytes = ByteString.copyFromUtf8(key);
+        return put(bytes, ValueEncoder.encode(codec, bytes, value), options);
     }
 
     /**
