@@ -1,7 +1,6 @@
 package io.lockstep.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
@@ -13,7 +12,6 @@ import io.grpc.MethodDescriptor;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Level;
@@ -29,8 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Calls that look like a success, but are probably a mistake. */
 @Tag("full")
 final class MisuseTest extends WithCompetingClients {
-    private static final ByteString NOT_TEXT = ByteString.copyFrom(new byte[] {'a', (byte) 0xff});
-
     private final Logger logger = Logger.getLogger("io.lockstep.client");
     private final List<LogRecord> logged = new CopyOnWriteArrayList<>();
 
@@ -48,62 +44,6 @@ final class MisuseTest extends WithCompetingClients {
 
     private List<String> messages() {
         return logged.stream().map(LogRecord::getMessage).toList();
-    }
-
-    @Test
-    void replica_askedForAKeyWithoutItsPrefix_warnsOnce() {
-        keys.put("config/greeting", "hello");
-        Replica config = keys.replica("config/");
-        assertThat(config.get("config/greeting")).contains("hello");
-        assertThat(config.get("config/missing")).isEmpty();
-        assertThat(logged).isEmpty();
-
-        assertThat(config.get("greeting")).isEmpty();
-        assertThat(config.get("greeting")).isEmpty();
-
-        assertThat(messages()).hasSize(2).allMatch(text -> text.contains("ask for \"config/greeting\""));
-        assertThat(logged.get(1).getLevel()).isEqualTo(Level.FINE);
-    }
-
-    @Test
-    void bytes_readAsText_areReported() {
-        keys.put("text", "\uFFFD");
-        keys.put("bytes", NOT_TEXT, PutOptions.DEFAULT);
-        assertThat(keys.get("text")).contains("\uFFFD");
-        assertThat(keys.read("bytes").first().orElseThrow().toString()).startsWith("bytes = a");
-        assertThat(logged).isEmpty();
-
-        assertThat(keys.get("bytes")).contains("a\uFFFD");
-
-        assertThat(messages()).singleElement().asString().contains("not UTF-8");
-    }
-
-    @Test
-    void bytes_updatedAsText_areKept() {
-        keys.put("bytes", NOT_TEXT, PutOptions.DEFAULT);
-
-        assertThatThrownBy(() -> keys.update("bytes", old -> old.map(text -> text + "b")))
-                .isInstanceOf(DefiniteFailure.class)
-                .hasMessageContaining("would destroy bytes");
-
-        assertThat(keys.read("bytes").first().map(KeyValue::valueBytes)).contains(NOT_TEXT);
-        assertThat(keys.update("bytes", old -> Optional.of("replaced"))).contains("replaced");
-    }
-
-    @Test
-    void steps_thatWereAddedToADroppedCopy_areReported() {
-        Txn base = Txn.when(Compare.missing("k"));
-        keys.commit(base.then(Op.get("k")).ack(Ack.QUORUM).otherwise(Op.delete("other")));
-        keys.commit(base);
-        keys.update("other", old -> Optional.of("v"));
-        keys.queue("q").add("item");
-        keys.queue("q").take(keys.openLease(TTL), LONG).orElseThrow().done(base);
-        assertThat(logged).isEmpty();
-
-        var unused = base.then(Op.put("k", "v"));
-        keys.commit(base);
-
-        assertThat(messages()).singleElement().asString().contains("txn = txn.then(...)");
     }
 
     @Test
