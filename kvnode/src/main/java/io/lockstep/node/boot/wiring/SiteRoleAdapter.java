@@ -225,8 +225,13 @@ final class SiteRoleAdapter implements SiteRoleOperations {
                 () -> exposure().isPresent() ? 1 : 0);
         metrics.gauge(
                 "lockstep_site_revisions_behind",
-                "How many revisions of the site that this one follows are missing here.",
-                () -> Math.max(0, follower.status().getNewestRevision() - state.revision()));
+                "How many revisions of the site that this one follows are missing here; NaN if that is unknown.",
+                () -> {
+                    long behind = Math.max(0, follower.status().getNewestRevision() - state.revision());
+                    boolean replicates = follower.status().getConnected()
+                            && link().getProblem().isEmpty();
+                    return role() == Role.LEADS ? 0 : behind > 0 || replicates ? behind : Double.NaN;
+                });
         metrics.counter(
                 "lockstep_site_copies_total",
                 "How often this member copied the other site's keys, as it was too far behind.",
