@@ -197,6 +197,7 @@ public record AttemptFailure(
                 || isStandbyRefusal(text)
                 || DetachedSiteGuard.isRefusal(text)
                 || text.startsWith(SITE_NOT_READY)
+                || text.startsWith("lockstep: the member list lacks this node's peer address")
                 || text.startsWith(VOTER_IS_CHANGING)) {
             return true;
         }
