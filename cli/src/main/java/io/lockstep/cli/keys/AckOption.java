@@ -41,7 +41,7 @@ final class AckOption {
     /**
      * Makes sure before the write that the server knows this option. etcd ignores it, and etcd's grpc-proxy drops it.
      */
-    void checkServer(KvClient client, Console console) {
+    void checkServer(KvClient client) {
         if (waitsForMore() && !SitesServiceProbe.isServed(client)) {
             throw new CommandFailed("etcd and its grpc-proxy ignore --ack " + kind + ", and this endpoint responds like"
                     + " them, so nothing was written: give --endpoints the members' own addresses");

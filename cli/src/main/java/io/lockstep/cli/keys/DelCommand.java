@@ -69,7 +69,7 @@ final class DelCommand extends ClientCommand {
         if (end != null && !range && (console().terminal() || console().isInteractive())) {
             warnAndWait(end);
         }
-        ack.checkServer(client, console());
+        ack.checkServer(client);
         DeleteRangeResponse answer = InterruptibleWait.await(client.raw().delete(request()));
         if (answer.getHeader().hasRevisionKnown() && output.format == Format.simple) {
             out.line("accepted"); // the number of deleted keys is not known yet

@@ -103,7 +103,7 @@ final class PutCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, OutputBuffer out) {
-        ack.checkServer(client, console());
+        ack.checkServer(client);
         PutResponse answer = InterruptibleWait.await(client.raw().put(request()));
         output.printer().put(out, answer);
         if ("-".equals(value) && console().terminal()) {
