@@ -74,7 +74,7 @@ public record TxnPlan(boolean succeeded, List<RequestOp> ops, List<TxnPlan> nest
         if (revision > revisions.current()) {
             throw new KvException.Rejected(KvError.FUTURE_REVISION);
         }
-        if (revision != 0 && revision < revisions.compact()) {
+        if (revision != 0 && revisions.isCompacted(revision)) {
             throw new KvException.Rejected(KvError.COMPACTED);
         }
     }

@@ -72,6 +72,8 @@ class RestoreJumpTest {
             assertThat(steps.run("get a rev=" + START)).contains("a=2");
             for (long skipped : List.of(4L, START - 1)) {
                 assertThat(steps.run("get a rev=" + skipped)).isEqualTo("error: COMPACTED");
+                assertThat(steps.run("txn\n  then put a 9\n  then get a rev=" + skipped))
+                        .isEqualTo("error: COMPACTED");
                 assertThat(steps.run("compact " + skipped)).isEqualTo("error: COMPACTED");
             }
             steps.run("compact 3");
