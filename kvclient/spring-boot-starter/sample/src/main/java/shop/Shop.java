@@ -48,10 +48,10 @@ record Shop(Keyspace keys, LeaderLatch reporter, Environment flags) {
 
     @Scheduled(fixedDelay = 1000)
     void report() {
-        if (reporter.isLeader()) {
+        reporter.term().ifPresent(term -> {
             String report = "orders shipped: " + keys.list("shipped/").count();
-            // The condition rejects the write if another instance has taken over since the check.
-            keys.commit(Txn.when(reporter.leads()).then(Op.put("report", report)));
-        }
+            // The condition rejects the write if another instance has taken over since the term began.
+            keys.commit(Txn.when(term.leads()).then(Op.put("report", report)));
+        });
     }
 }
