@@ -185,6 +185,8 @@ final class PlainTextTest {
         awaitStandby();
         assertThat(a.wasCalled()).isTrue();
         SOON.until(b::wasCalled);
+        withoutTls(a).done("role add after-the-backup");
+        awaitOutput(withoutTls(b), "role list", "after-the-backup");
 
         try (KvClient atA = plainClient(a).build();
                 KvClient atB = plainClient(b).build()) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.apply;
 
+import io.lockstep.node.state.auth.UserImporter;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.node.state.lease.LeaseListener;
 import io.lockstep.node.state.mvcc.MvccWriter;
@@ -145,7 +146,12 @@ public final class StateRestorer {
         long skipped = isForced && !SiteRestoreRules.maySkip(site.now()) ? 0 : changes.bumpRevisions();
         // A recovery does not raise the level, since its other members may run an older release.
         boolean leavesGap = changes.jump() == Jump.KEEPS_HISTORY && skipped > 0 && found.format() >= GAPS_FORMAT;
-        StateMetadataRows.putSite(batch, site(site, skipped, changes, leavesGap));
+        SiteRecord record = site(site, skipped, changes, leavesGap);
+        // The users in a leading site's backup are the source's, and would otherwise outlive their deletion there.
+        if (!changes.source().isEmpty() && site.now().getRole() == SiteRecord.Role.LEADS && record.getTimelinesCount() > 0 && UserImporter.read(database).enabled()) {
+            record = record.toBuilder().setCopiesUsers(true).build();
+        }
+        StateMetadataRows.putSite(batch, record);
         int needed = changes.jump() == Jump.BY_LEADER
                 ? GAPS_FORMAT
                 : changes.source().isEmpty() ? 0 : SITES_FORMAT;
