@@ -31,12 +31,6 @@ import java.util.stream.Stream;
  */
 public final class PromotionRules {
     /**
-     * The minimum number of revisions that a promotion skips. It exceeds the number of revisions that a source can
-     * write after its last contact with this site.
-     */
-    private static final long MIN_SKIPPED = SiteRestoreRules.REVISIONS_PER_EPOCH;
-
-    /**
      * The highest revision that a promotion overtakes. It leaves space for a trillion writes below 2^53, above
      * which JavaScript and Lua round a number.
      */
@@ -135,8 +129,8 @@ public final class PromotionRules {
     }
 
     private static Lead.Builder lead(SiteState here, long epoch, long above, Timeline fresh) {
-        long nowMicros = TimeUnit.MILLISECONDS.toMicros(fresh.getStartedMillis());
-        long start = SiteRestoreRules.startAbove(Math.max(here.revision(), above), MIN_SKIPPED, epoch, nowMicros);
+        long seen = Math.max(here.revision(), above);
+        long start = SiteRestoreRules.startOfPromotion(here.record(), seen, epoch, fresh.getStartedMillis());
         Lead.Builder lead = Lead.newBuilder().setEpoch(epoch).setSkippedRevisions(start - here.revision());
         return here.software().knowsTimelines()
                 ? lead.setTimeline(fresh.toBuilder().setCause(Timeline.Cause.PROMOTION))

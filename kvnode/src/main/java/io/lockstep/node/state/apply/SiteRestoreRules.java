@@ -1,5 +1,7 @@
 package io.lockstep.node.state.apply;
 
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
@@ -45,14 +47,34 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
      * @param seen the newest revision that the original cluster is known to have used
      */
     public static long startOfRestore(SiteRecord site, long seen, long nowMillis) {
-        long offset = site.getTimelinesList().stream()
-                .filter(timeline -> timeline.getStartedMillis() > 0)
-                .mapToLong(timeline -> timeline.getFirstRevision() - micros(timeline.getStartedMillis()))
-                .reduce((site.getEpoch() + UNKNOWN_EPOCHS) * REVISIONS_PER_EPOCH, Math::max);
+        long offset = offsets(site.getTimelinesList().stream()).reduce((site.getEpoch() + UNKNOWN_EPOCHS) * REVISIONS_PER_EPOCH, Math::max);
         long byClock = micros(nowMillis) + offset;
         return byClock > seen && byClock <= MAX_MICROS
                 ? byClock
                 : startAbove(seen, REVISIONS_PER_EPOCH, 0, micros(nowMillis));
+    }
+
+    /**
+     * Returns the revision at which a promoted site continues. Soon after a restore, the site is still ahead of its epoch.
+     * It then keeps the restore's offset from the clock, so that a second restore starts above it.
+     *
+     * @param seen the newest revision that any site is known to have used
+     */
+    public static long startOfPromotion(SiteRecord site, long seen, long epoch, long nowMillis) {
+        long byEpoch = startAbove(seen, REVISIONS_PER_EPOCH, epoch, micros(nowMillis));
+        return offsets(site.getTimelinesList().stream().filter(timeline -> timeline.getCause() == Timeline.Cause.RESTORE))
+                .filter(offset -> offset >= UNKNOWN_EPOCHS * REVISIONS_PER_EPOCH)
+                .map(offset -> micros(nowMillis) + offset)
+                .filter(byRestore -> byRestore > seen && byRestore < byEpoch)
+                .max()
+                .orElse(byEpoch);
+    }
+
+    /** Returns how far ahead of the clock each timeline began. */
+    private static LongStream offsets(Stream<Timeline> timelines) {
+        return timelines
+                .filter(timeline -> timeline.getStartedMillis() > 0)
+                .mapToLong(timeline -> timeline.getFirstRevision() - micros(timeline.getStartedMillis()));
     }
 
     private static long micros(long millis) {
