@@ -30,7 +30,6 @@ import java.util.function.Consumer;
  */
 public final class LeaderLatch implements AutoCloseable {
     private final ElectionCandidate candidate;
-    private final Compare never;
 
     /**
      * One uninterrupted period in which a latch leads. A term that has ended never resumes, even if its latch leads
@@ -64,9 +63,6 @@ public final class LeaderLatch implements AutoCloseable {
         ManagedLockAcquisition acquisition = new ManagedLockAcquisition(
                 parts.caller(), parts.managedLease(), stored, ByteString.copyFromUtf8(value));
         this.candidate = new ElectionCandidate(acquisition, backend::observeRevision);
-        // A condition that is never true. It names a key that candidates are permitted to read.
-        this.never = Compare.whole(Compare.createRevision(stored.concat(ByteString.copyFromUtf8("/")))
-                .lessThan(0));
     }
 
     /**
@@ -103,24 +99,6 @@ public final class LeaderLatch implements AutoCloseable {
      */
     public boolean isLeader() {
         return candidate.leading() != null;
-    }
-
-    /**
-     * Returns a condition that is true until the current leadership ends. If this latch does not lead now, the
-     * condition is never true. It works in the transactions of every keyspace.
-     */
-    public Compare leads() {
-        LockQueueEntry entry = candidate.leading();
-        return entry == null ? never : Compare.whole(entry.held());
-    }
-
-    /**
-     * Returns a fencing token for other systems: it rises from leader to leader. If this latch does not lead now, the
-     * result is 0, which is below every token. Read it before the work begins, and send it with each write of that work.
-     */
-    public long revision() {
-        LockQueueEntry entry = candidate.leading();
-        return entry == null ? 0 : entry.token();
     }
 
     /**

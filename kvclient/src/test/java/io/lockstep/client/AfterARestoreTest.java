@@ -265,7 +265,7 @@ final class AfterARestoreTest {
         Lease lease = keys.openLease(Duration.ofSeconds(10));
         LeaderLatch latch = keys.latch("l").start();
         assertThat(latch.await(TIMEOUT)).isTrue();
-        Compare oldTerm = latch.leads();
+        Compare oldTerm = latch.term().orElseThrow().leads();
         Keyspace session = client.session().keys();
         session.put("k", "old");
 
@@ -274,7 +274,8 @@ final class AfterARestoreTest {
         assertThat(lease.lost()).succeedsWithin(TIMEOUT);
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(() -> keys.commit(Txn.when(latch.leads())).succeeded());
+                .until(() -> keys.commit(Txn.when(latch.term().orElseThrow().leads()))
+                        .succeeded());
         assertThat(keys.commit(Txn.when(oldTerm)).succeeded()).isFalse();
         assertThat(session.get("k")).contains("new");
     }

@@ -34,7 +34,10 @@ class ReleasedApiTest {
     private static final String NEW_FIELD = "METHOD_ADDED_TO_INTERFACE: io\\.lockstep\\.api\\.\\w+OrBuilder\\..*";
 
     /** The breaks since that release that are made on purpose, as the failure prints them. A new release empties the list. */
-    private static final List<String> INTENDED_BREAKS = List.of("METHOD_REMOVED: io.lockstep.client.Watch.isStarted()");
+    private static final List<String> INTENDED_BREAKS = List.of(
+            "METHOD_REMOVED: io.lockstep.client.LeaderLatch.leads()",
+            "METHOD_REMOVED: io.lockstep.client.LeaderLatch.revision()",
+            "METHOD_REMOVED: io.lockstep.client.Watch.isStarted()");
 
     @TempDir
     Path temp;
