@@ -37,10 +37,13 @@ public final class ExternalModuleCommands {
 
     static int run(CommandTable.Row command, List<String> arguments, Console console) {
         String[] words = arguments.stream().map(RawArgumentBytes::text).toArray(String[]::new);
+        // In "kv jepsen run", words like -V and @file belong to the user's program.
+        boolean runsProgram = command.name().equals("jepsen") && arguments.indexOf("run") == 0 && words.length > 2;
         // The help of all these commands offers --version, but only the node implements it, so answer it here for the
         // others.
         if (!command.name().equals("node")
                 && words.length > 0
+                && !runsProgram
                 && !arguments.contains("--")
                 && words[words.length - 1].matches("-V|--version")) {
             return new VersionCommand(console).call();
@@ -59,11 +62,8 @@ public final class ExternalModuleCommands {
             case "console", "tour" -> line(command, console).execute(arguments.toArray(String[]::new));
             case "example" -> example(command, words, console);
             case "bench" -> bench(command, words, console);
-            case "jepsen" -> {
-                // In "kv jepsen run", a word like @file belongs to the user's program.
-                boolean runsProgram = arguments.indexOf("run") == 0;
-                yield line(command, console).setExpandAtFiles(!runsProgram).execute(words);
-            }
+            case "jepsen" ->
+                line(command, console).setExpandAtFiles(!runsProgram).execute(words);
             default -> line(command, console).execute(words);
         };
     }

@@ -117,6 +117,11 @@ final class ScriptsTest {
     }
 
     @Test
+    void versionOption_ofAProgramUnderTest_isNoSuccess() {
+        assertThat(kv().run("jepsen", "run", "true", "--version").exitCode()).isNotZero();
+    }
+
+    @Test
     void helpOption_aloneOrAfterDashes_keepsItsMeaning() {
         assertThat(kv().run("put", "-w", "json", "-h").out()).startsWith("Usage: kv put");
         assertThat(kv().run("put", "--", "dash", "-hQ").out()).isEqualTo("OK\n");
