@@ -223,6 +223,16 @@ final class KeyToolsTest {
     }
 
     @Test
+    void import_keysThatSharedTheLeaseOfTheirTtl_stayProtectedFromItsRevocation() {
+        String file = "{\"key\":\"expiring\",\"value\":\"\",\"lease\":\"74746c3a00000007\",\"ttl\":600}";
+
+        out(kv.runWithInput(file, "import"));
+
+        String lease = Long.toHexString(keys("expiring").get(0).getLease());
+        assertThat(kv.run("lease", "revoke", lease).err()).contains("keys with a ttl share this lease");
+    }
+
+    @Test
     void import_fileAsEditorsAndWindowsSaveIt_hasTheSameKeys() throws IOException {
         String plain = line("saved/Müller", "😀".repeat(20_000)) + line("saved/b", "2");
         for (byte[] saved : List.of(

@@ -36,7 +36,7 @@ public final class PutOptions {
 
     /**
      * Deletes the key after this time, which is rounded up to whole seconds. The key gets a lease that other such keys may
-     * share, so do not revoke or renew that lease. Not for the steps of a transaction.
+     * share, so it can't be revoked or renewed. Not for the steps of a transaction.
      */
     public PutOptions ttl(Duration ttl) {
         return new PutOptions(template.toBuilder().setTtl(ttlSeconds(ttl)).build());

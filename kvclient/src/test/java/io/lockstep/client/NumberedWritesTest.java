@@ -249,7 +249,7 @@ class NumberedWritesTest extends OnThreeNodes {
     }
 
     @Test
-    void putsWithTtl_startedTogether_shareLeases() {
+    void putsWithTtl_startedTogether_shareLeasesThatNobodyCanRevokeOrRenew() {
         IntStream.range(0, 500)
                 .mapToObj(key -> client.keys().async().put("ttl/" + key, "", Duration.ofMinutes(9)))
                 .toList()
@@ -257,6 +257,18 @@ class NumberedWritesTest extends OnThreeNodes {
         Set<Long> leases = new HashSet<>();
         client.keys().list("ttl/").forEach(found -> leases.add(found.lease()));
         assertThat(leases).doesNotContain(0L).hasSizeLessThan(20);
+
+        long shared = leases.iterator().next();
+        try (KvClient plain = builder().numberedWrites(false).build()) {
+            assertThat(List.<CompletableFuture<?>>of(
+                            client.leases().revoke(shared),
+                            plain.leases().revoke(shared),
+                            client.leases().keepAliveOnce(shared)))
+                    .allSatisfy(call -> assertThatThrownBy(call::join)
+                            .hasCauseInstanceOf(DefiniteFailure.class)
+                            .hasMessageContaining("keys with a ttl share this lease"));
+        }
+        assertThat(client.keys().list("ttl/").count()).isEqualTo(500);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.lockstep.cli.output.ExportedKey;
 import io.lockstep.cli.scan.LeaseLookup;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
+import io.lockstep.proto.batch.TtlLeaseIds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +110,9 @@ final class ImportBatchWriter {
             if (lease.getTTL() > 0) {
                 leases.put(id, id);
             } else {
-                granted.put(id, client.leases().grant(ttls.getOrDefault(id, 0L), 0));
+                // Keys with a TTL keep their lease's id, which protects them from each other.
+                long wanted = lease.getTTL() < 0 && TtlLeaseIds.contains(id) ? id : 0;
+                granted.put(id, client.leases().grant(ttls.getOrDefault(id, 0L), wanted));
             }
         });
         granted.forEach(

@@ -69,6 +69,9 @@ public enum KvError {
     LEASE_NOT_FOUND(Code.NOT_FOUND, "etcdserver: requested lease not found"),
     LEASE_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
     LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
+    LEASE_SHARED(
+            Code.FAILED_PRECONDITION,
+            "lockstep: keys with a ttl share this lease, so it can't be revoked or renewed: delete your key, or put it again"),
     LEASE_FULL(
             Code.RESOURCE_EXHAUSTED,
             "lockstep: the lease has reached its limit of 100000 keys or 64 MiB: spread the keys over several leases"),

@@ -206,6 +206,10 @@ final class ErrorsPageTest {
                     KvError.INVALID_AUTH_MANAGEMENT),
             row(
                     Retry.SAFE_AFTER_A_FIX,
+                    "The request violates one of the rules for [keys that expire](exactly-once.md#keys-that-expire)",
+                    KvError.LEASE_SHARED),
+            row(
+                    Retry.SAFE_AFTER_A_FIX,
                     "The name, id or peer URL in the request is already in use",
                     KvError.LEASE_EXISTS,
                     KvError.USER_ALREADY_EXISTS,

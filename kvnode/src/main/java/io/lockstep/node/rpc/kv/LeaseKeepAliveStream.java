@@ -66,6 +66,7 @@ final class LeaseKeepAliveStream implements StreamListener<LeaseKeepAliveRequest
 
     private CompletableFuture<Long> renew(long lease) {
         SiteRefusal.requireLeading(services.status().site());
+        TtlLeaseAllocator.requireUnshared(lease);
         return services.leases().renew(lease, call.opened().clientId());
     }
 

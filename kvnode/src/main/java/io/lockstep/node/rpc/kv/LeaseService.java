@@ -23,7 +23,7 @@ import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.access.Authorization;
-import io.lockstep.proto.log.Command;
+import io.lockstep.proto.batch.TtlLeaseIds;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -94,11 +94,12 @@ public final class LeaseService {
 
     /** Returns a random lease id. It is positive, as in etcd, because some clients print ids as signed numbers. */
     static long anyId() {
-        return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        return TtlLeaseIds.contains(id) ? id >>> 1 : id;
     }
 
     private CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, RpcCall call) {
-        return writes.submit(Command.newBuilder().setLeaseRevoke(request), Ack.ACK_QUORUM, call)
+        return writes.submit(commands.revoke(request), Ack.ACK_QUORUM, call)
                 .thenApply(done -> done.responseOr(LeaseRevokeResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());

@@ -1,5 +1,8 @@
 package io.lockstep.node.rpc.kv;
 
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.proto.batch.TtlLeaseIds;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -7,10 +10,14 @@ import java.util.function.LongSupplier;
 
 /**
  * Chooses the leases of puts with a TTL. The puts of one second share a lease if they have the same user and TTL, so
- * that a million keys do not need a million expiries. It has a lock because all event loops call it.
+ * that a million keys do not need a million expiries. No client may revoke or renew such a lease, because it would
+ * affect the keys of others. The class has a lock because all event loops call it.
  */
 final class TtlLeaseAllocator {
     private static final long SHARING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Each put restarts the lease, so a short one is shared for only this part of its TTL. */
+    private static final int SHARING_PARTS = 20;
 
     /** This limit and the next are far below those of a lease, so that each expiry is a short command. */
     private static final int MAX_KEYS = 1_000;
@@ -22,7 +29,11 @@ final class TtlLeaseAllocator {
 
     private record Kind(String user, long ttlSeconds) {}
 
-    private record Open(long id, int keys, long bytes) {}
+    private record Open(long id, long untilNanos, int keys, long bytes) {
+        boolean accepts(int moreBytes, long nowNanos) {
+            return nowNanos - untilNanos < 0 && keys < MAX_KEYS && bytes + moreBytes <= MAX_BYTES;
+        }
+    }
 
     private final LongSupplier ids;
     private final Map<Kind, Open> open = new HashMap<>();
@@ -32,16 +43,24 @@ final class TtlLeaseAllocator {
         this.ids = ids;
     }
 
+    /** @throws KvException.Rejected if keys with a TTL share this lease */
+    static void requireUnshared(long lease) {
+        if (TtlLeaseIds.contains(lease)) {
+            throw new KvException.Rejected(KvError.LEASE_SHARED);
+        }
+    }
+
     synchronized long idFor(String user, long ttlSeconds, int bytes, long nowNanos) {
         if (open.isEmpty() || nowNanos - sinceNanos >= SHARING_NANOS || open.size() >= MAX_OPEN) {
             open.clear();
             sinceNanos = nowNanos;
         }
+        long sharingNanos = Math.min(SHARING_NANOS, TimeUnit.SECONDS.toNanos(ttlSeconds) / SHARING_PARTS);
         return open.compute(
                         new Kind(user, ttlSeconds),
-                        (kind, lease) -> lease == null || lease.keys() >= MAX_KEYS || lease.bytes() + bytes > MAX_BYTES
-                                ? new Open(ids.getAsLong(), 1, bytes)
-                                : new Open(lease.id(), lease.keys() + 1, lease.bytes() + bytes))
+                        (kind, lease) -> lease != null && lease.accepts(bytes, nowNanos)
+                                ? new Open(lease.id(), lease.untilNanos(), lease.keys() + 1, lease.bytes() + bytes)
+                                : new Open(ids.getAsLong(), nowNanos + sharingNanos, 1, bytes))
                 .id();
     }
 }

@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.Ack;
 import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -11,6 +12,7 @@ import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.batch.BatchMessages;
 import io.lockstep.proto.batch.CounterArithmetic;
+import io.lockstep.proto.batch.TtlLeaseIds;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.write.AddRequest;
@@ -23,7 +25,7 @@ public final class WriteCommandFactory {
     private final RequestValidator validator;
     private final NodeServices node;
     private final Authorization authorization;
-    private final TtlLeaseAllocator ttlLeaseAllocator = new TtlLeaseAllocator(LeaseService::anyId);
+    private final TtlLeaseAllocator ttlLeaseAllocator = new TtlLeaseAllocator(this::unusedTtlLeaseId);
 
     public WriteCommandFactory(
             RequestValidator validator, NodeServices node, Authorization authorization, LongSupplier grantsInFlight) {
@@ -56,7 +58,7 @@ public final class WriteCommandFactory {
             case ADD -> add(write.getAdd(), call);
             case ADD_WITH_TTL -> add(write.getAddWithTtl(), call);
             case LEASE_GRANT -> grant(write.getLeaseGrant(), call);
-            case LEASE_REVOKE -> Command.newBuilder().setLeaseRevoke(write.getLeaseRevoke());
+            case LEASE_REVOKE -> revoke(write.getLeaseRevoke());
             case REQUEST_NOT_SET ->
                 throw new KvException.Rejected(
                         KvError.BATCH_INVALID,
@@ -91,6 +93,20 @@ public final class WriteCommandFactory {
                 .setLeaseGrant(request.toBuilder()
                         .setID(request.getID() == 0 ? LeaseService.anyId() : request.getID())
                         .setTTL(Math.max(request.getTTL(), node.leases().minTtlSeconds())));
+    }
+
+    Command.Builder revoke(LeaseRevokeRequest request) {
+        TtlLeaseAllocator.requireUnshared(request.getID());
+        return Command.newBuilder().setLeaseRevoke(request);
+    }
+
+    /** A put would restart an old lease with the same id. The limit on leases keeps nearly all of these ids free. */
+    private long unusedTtlLeaseId() {
+        long id = TtlLeaseIds.random();
+        while (node.leases().remainingNanos(id).isPresent()) {
+            id = TtlLeaseIds.random();
+        }
+        return id;
     }
 
     private LeaseGrantRequest.Builder lease(long wantedSeconds, int bytes, RpcCall call) {
