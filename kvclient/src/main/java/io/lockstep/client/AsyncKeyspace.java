@@ -233,8 +233,7 @@ public final class AsyncKeyspace {
     /** See {@link Keyspace#add(String, long, Duration)}. */
     public CompletableFuture<Long> add(String key, long delta, Duration ttl) {
         requireNonNull(key, "key");
-        return add(
-                key, AddRequest.newBuilder().setDelta(delta).setTtl(PutOptions.ttlSeconds(ttl)), AddResponse::getValue);
+        return add(key, AddRequest.newBuilder().setDelta(delta).setTtl(windowSeconds(ttl)), AddResponse::getValue);
     }
 
     /** See {@link Keyspace#add(String, long, long, long)}. */
@@ -246,7 +245,15 @@ public final class AsyncKeyspace {
     /** See {@link Keyspace#add(String, long, long, long, Duration)}. */
     public CompletableFuture<Sum> add(String key, long delta, long min, long max, Duration ttl) {
         requireNonNull(key, "key");
-        return addWithin(key, AddRequest.newBuilder().setDelta(delta).setTtl(PutOptions.ttlSeconds(ttl)), min, max);
+        return addWithin(key, AddRequest.newBuilder().setDelta(delta).setTtl(windowSeconds(ttl)), min, max);
+    }
+
+    private static long windowSeconds(Duration ttl) {
+        long seconds = PutOptions.ttlSeconds(ttl);
+        if (ttl.toNanosPart() != 0) {
+            throw new IllegalArgumentException("the TTL of an addition is " + ttl + "; it must be whole seconds");
+        }
+        return seconds;
     }
 
     private CompletableFuture<Sum> addWithin(String key, AddRequest.Builder addition, long min, long max) {

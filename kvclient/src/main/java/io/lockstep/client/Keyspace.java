@@ -217,6 +217,8 @@ public final class Keyspace {
     /**
      * Adds as {@link #add(String, long)} does. If that creates the key, the key is deleted after this time, which later
      * additions don't extend.
+     *
+     * @param ttl whole seconds. A time below the cluster's minimum TTL, which is 2 s by default, is refused
      */
     public long add(String key, long delta, Duration ttl) {
         return await(keys -> keys.add(key, delta, ttl));
@@ -326,7 +328,7 @@ public final class Keyspace {
      * Grants a lease, and keeps it alive until it is closed or {@linkplain Lease#lost lost}. It works in every keyspace
      * of this client.
      *
-     * @param ttl how long its keys outlive this client, in whole seconds; the cluster raises this to its minimum
+     * @param ttl how long its keys outlive this client; rounded up to whole seconds, and to the cluster's minimum
      */
     public Lease openLease(Duration ttl) {
         return await(keys -> keys.openLease(ttl));

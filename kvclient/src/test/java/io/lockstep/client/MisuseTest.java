@@ -11,6 +11,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -145,6 +146,7 @@ final class MisuseTest extends WithCompetingClients {
 
         assertThat(its.add("old", 1, TTL)).isEqualTo(2);
         assertThat(its.add("refused", 5, 0, 1, TTL).added()).isFalse();
+        assertThatThrownBy(() -> its.add("new", 1, Duration.ofMillis(2_500))).hasMessageContaining("whole seconds");
         assertThat(its.add("new", 1, 0, 2, TTL).value()).isEqualTo(1);
         long lease = its.read("new").first().orElseThrow().lease();
         assertThat(its.add("new", 1, TTL.plusHours(1))).isEqualTo(2);

@@ -20,7 +20,10 @@ final class AddAndTtlTest {
 
     @Test
     void commands_againstLockstep_addAndExpire() {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(1)) {
+        // A server's default election timeout makes the minimum TTL 2 s.
+        try (EmbeddedCluster cluster = EmbeddedCluster.builder(1)
+                .timing(Duration.ofMillis(100), Duration.ofSeconds(1))
+                .start()) {
             check(cluster.endpoint(0));
         }
     }
@@ -45,6 +48,7 @@ final class AddAndTtlTest {
         assertThat(refused.err()).contains("\"n\" is -2, and -3 would be below -2");
         assertThat(kv.run("add", "word").err()).contains("word is not a number: \"12\\n\"");
 
+        assertThat(kv.run("add", "window", "--ttl", "1s").err()).contains("it is 1 s; use at least ");
         assertThat(kv.run("add", "window", "--ttl", "2s").out()).isEqualTo("1\n");
         assertThat(kv.run("put", "day", "1", "--ttl", "1d12h").out()).isEqualTo("OK\n");
         String lease = kv.run("export", "day").out();

@@ -185,6 +185,7 @@ public enum KvError {
     CANNOT_ADD(Code.FAILED_PRECONDITION, "lockstep: cannot add to the key"),
     BOUNDS_CROSSED(Code.INVALID_ARGUMENT, "lockstep: min must not be above max"),
     TTL_INVALID(Code.INVALID_ARGUMENT, "lockstep: ttl must be positive, and excludes lease and ignore_lease"),
+    ADD_TTL_TOO_SHORT(Code.INVALID_ARGUMENT, "lockstep: the ttl of an add is below the cluster's minimum"),
     ADD_TTL_UNFINISHED(
             Code.FAILED_PRECONDITION,
             "lockstep: add with a ttl needs feature level 4: once all members run the new version, run kv upgrade finish"),

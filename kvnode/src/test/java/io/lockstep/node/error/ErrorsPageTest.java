@@ -305,6 +305,7 @@ final class ErrorsPageTest {
                     KvError.DIAL_UNREADABLE,
                     KvError.BOUNDS_CROSSED,
                     KvError.TTL_INVALID,
+                    KvError.ADD_TTL_TOO_SHORT,
                     KvError.MIN_REVISION_NEGATIVE,
                     KvError.ACK_UNKNOWN,
                     KvError.ALARM_UNKNOWN),

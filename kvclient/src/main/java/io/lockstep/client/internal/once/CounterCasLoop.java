@@ -13,7 +13,6 @@ import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.call.SingleKeyResults;
 import io.lockstep.proto.batch.CounterArithmetic;
 import io.lockstep.proto.write.AddResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -92,9 +91,11 @@ final class CounterCasLoop {
             write(before, sums, before.getLease() == 0 ? PutOptions.DEFAULT : PutOptions.DEFAULT.keepLease());
             return;
         }
-        ExpiryTimerLease.grant(caller, Duration.ofSeconds(ttl)).whenComplete((lease, failure) -> {
+        ExpiryTimerLease.grantForAdd(caller, ttl).whenComplete((lease, failure) -> {
             if (lease == null) {
-                fail(failure);
+                // The other additions may have another TTL, or none.
+                batch.remove(creator).sum().completeExceptionally(failure);
+                pause();
             } else {
                 write(before, sums, PutOptions.DEFAULT.lease(lease));
             }

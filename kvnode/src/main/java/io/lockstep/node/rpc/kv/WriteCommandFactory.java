@@ -138,6 +138,12 @@ public final class WriteCommandFactory {
         if (add.getTtl() < 0) {
             throw new KvException.Rejected(KvError.TTL_INVALID);
         }
+        long minTtl = node.leases().minTtlSeconds();
+        if (add.getTtl() < minTtl) {
+            // A put's key may live longer than its TTL, but a longer window would silently lower a rate limit.
+            throw new KvException.Rejected(
+                    KvError.ADD_TTL_TOO_SHORT, "it is " + add.getTtl() + " s; use at least " + minTtl + " s");
+        }
         // A client's write must never raise the feature level, because that rules out a downgrade.
         if (node.status().level().inUse() < FeatureLevel.neededBy(command)) {
             throw new KvException.Rejected(KvError.ADD_TTL_UNFINISHED);
