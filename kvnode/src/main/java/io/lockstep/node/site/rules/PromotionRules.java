@@ -10,7 +10,6 @@ import io.lockstep.proto.site.Timeline;
 import io.lockstep.proto.timeline.TimelineLists;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**

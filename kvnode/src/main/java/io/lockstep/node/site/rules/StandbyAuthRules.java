@@ -1,6 +1,5 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.proto.site.SiteUsers;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.share.Protection;
@@ -8,6 +7,7 @@ import io.lockstep.proto.share.ProtectionGap;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteUsers;
 import io.lockstep.proto.timeline.TimelineLists;
 import java.util.Optional;
 

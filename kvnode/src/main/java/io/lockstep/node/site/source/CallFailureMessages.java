@@ -73,7 +73,8 @@ public final class CallFailureMessages {
         return switch (SourceClient.codeOf(failure)) {
                     case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> "the source refuses this site: ";
                     case FAILED_PRECONDITION -> "the source can't be asked: "; // a file of this node can't be used
-                    default -> refusesCertificate(failure) ? "the source refuses this site: " : "the source does not answer: ";
+                    default ->
+                        refusesCertificate(failure) ? "the source refuses this site: " : "the source does not answer: ";
                 }
                 + reason(failure);
     }

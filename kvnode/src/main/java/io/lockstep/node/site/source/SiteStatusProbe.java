@@ -80,6 +80,7 @@ public final class SiteStatusProbe {
 
     private static boolean isLost(Throwable failure) {
         Status.Code code = SourceClient.codeOf(failure);
-        return (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) && !CallFailureMessages.refusesCertificate(failure);
+        return (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED)
+                && !CallFailureMessages.refusesCertificate(failure);
     }
 }

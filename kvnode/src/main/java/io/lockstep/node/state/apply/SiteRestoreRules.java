@@ -1,13 +1,13 @@
 package io.lockstep.node.state.apply;
 
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Decides which site record and which revision a state gets when it is restored from a backup, or when one member is
@@ -47,7 +47,8 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
      * @param seen the newest revision that the original cluster is known to have used
      */
     public static long startOfRestore(SiteRecord site, long seen, long nowMillis) {
-        long offset = offsets(site.getTimelinesList().stream()).reduce((site.getEpoch() + UNKNOWN_EPOCHS) * REVISIONS_PER_EPOCH, Math::max);
+        long offset = offsets(site.getTimelinesList().stream())
+                .reduce((site.getEpoch() + UNKNOWN_EPOCHS) * REVISIONS_PER_EPOCH, Math::max);
         long byClock = micros(nowMillis) + offset;
         return byClock > seen && byClock <= MAX_MICROS
                 ? byClock
@@ -62,7 +63,8 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
      */
     public static long startOfPromotion(SiteRecord site, long seen, long epoch, long nowMillis) {
         long byEpoch = startAbove(seen, REVISIONS_PER_EPOCH, epoch, micros(nowMillis));
-        return offsets(site.getTimelinesList().stream().filter(timeline -> timeline.getCause() == Timeline.Cause.RESTORE))
+        return offsets(site.getTimelinesList().stream()
+                        .filter(timeline -> timeline.getCause() == Timeline.Cause.RESTORE))
                 .filter(offset -> offset >= UNKNOWN_EPOCHS * REVISIONS_PER_EPOCH)
                 .map(offset -> micros(nowMillis) + offset)
                 .filter(byRestore -> byRestore > seen && byRestore < byEpoch)

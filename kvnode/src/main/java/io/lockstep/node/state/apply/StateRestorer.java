@@ -1,7 +1,7 @@
 package io.lockstep.node.state.apply;
 
-import io.lockstep.node.state.auth.UserImporter;
 import io.lockstep.api.AlarmMember;
+import io.lockstep.node.state.auth.UserImporter;
 import io.lockstep.node.state.lease.LeaseListener;
 import io.lockstep.node.state.mvcc.MvccWriter;
 import io.lockstep.node.state.mvcc.RevisionBounds;
@@ -148,7 +148,10 @@ public final class StateRestorer {
         boolean leavesGap = changes.jump() == Jump.KEEPS_HISTORY && skipped > 0 && found.format() >= GAPS_FORMAT;
         SiteRecord record = site(site, skipped, changes, leavesGap);
         // The users in a leading site's backup are the source's, and would otherwise outlive their deletion there.
-        if (!changes.source().isEmpty() && site.now().getRole() == SiteRecord.Role.LEADS && record.getTimelinesCount() > 0 && UserImporter.read(database).enabled()) {
+        if (!changes.source().isEmpty()
+                && site.now().getRole() == SiteRecord.Role.LEADS
+                && record.getTimelinesCount() > 0
+                && UserImporter.read(database).enabled()) {
             record = record.toBuilder().setCopiesUsers(true).build();
         }
         StateMetadataRows.putSite(batch, record);

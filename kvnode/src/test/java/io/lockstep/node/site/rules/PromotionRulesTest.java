@@ -46,16 +46,30 @@ final class PromotionRulesTest {
         SiteRecord backup = SiteRecord.getDefaultInstance();
         long first = SiteRestoreRules.startOfRestore(backup, 10, START_MILLIS);
         SiteRecord restored = SiteRecord.newBuilder()
-                .addTimelines(Timeline.newBuilder().setCause(Timeline.Cause.RESTORE).setStartedMillis(START_MILLIS).setFirstRevision(first + 1))
+                .addTimelines(Timeline.newBuilder()
+                        .setCause(Timeline.Cause.RESTORE)
+                        .setStartedMillis(START_MILLIS)
+                        .setFirstRevision(first + 1))
                 .build();
-        SiteState standby = new SiteState(Site.getDefaultInstance(), first + 500, restored, SiteFitness.getDefaultInstance(), SiteState.Software.CURRENT);
+        SiteState standby = new SiteState(
+                Site.getDefaultInstance(),
+                first + 500,
+                restored,
+                SiteFitness.getDefaultInstance(),
+                SiteState.Software.CURRENT);
         for (long laterMillis : List.of(2_000L, 30 * MINUTE_MILLIS, 170 * MINUTE_MILLIS, 600 * MINUTE_MILLIS)) {
             long nowMillis = START_MILLIS + laterMillis;
             Timeline fresh = Timeline.newBuilder().setStartedMillis(nowMillis).build();
 
-            long promoted = standby.revision() + PromotionRules.promote(standby, List.of(), fresh).getLead().getSkippedRevisions();
+            long promoted = standby.revision()
+                    + PromotionRules.promote(standby, List.of(), fresh)
+                            .getLead()
+                            .getSkippedRevisions();
 
-            assertThat(promoted).isBetween(first + 1_000_000, SiteRestoreRules.startOfRestore(backup, 10, nowMillis + 2_000) - 1_000_000);
+            assertThat(promoted)
+                    .isBetween(
+                            first + 1_000_000,
+                            SiteRestoreRules.startOfRestore(backup, 10, nowMillis + 2_000) - 1_000_000);
         }
     }
 

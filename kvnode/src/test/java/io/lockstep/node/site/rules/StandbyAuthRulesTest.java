@@ -1,6 +1,5 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.proto.site.SiteUsers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteUsers;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -56,11 +56,19 @@ class StandbyAuthRulesTest {
 
     @Test
     void refusalOfTheCertificate_showsThatTheSourceRequiresOne() {
-        SiteProbeResult refused = new SiteProbeResult(SiteProbeResult.Reachability.REFUSES, null, "it does not accept the certificate of --site-cert");
+        SiteProbeResult refused = new SiteProbeResult(
+                SiteProbeResult.Reachability.REFUSES, null, "it does not accept the certificate of --site-cert");
 
-        assertThat(StandbyAuthRules.learnFromRefusal(standby(USERS, USERS, true), refused).orElseThrow().getFollow().getSource().getProtection()).isEqualTo(BOTH);
-        assertThat(StandbyAuthRules.learnFromRefusal(standby(BOTH, USERS, true), refused)).isEmpty();
-        assertThat(StandbyAuthRules.learnFromRefusal(standby(OPEN, OPEN, true), SiteProbeResult.NOBODY)).isEmpty();
+        assertThat(StandbyAuthRules.learnFromRefusal(standby(USERS, USERS, true), refused)
+                        .orElseThrow()
+                        .getFollow()
+                        .getSource()
+                        .getProtection())
+                .isEqualTo(BOTH);
+        assertThat(StandbyAuthRules.learnFromRefusal(standby(BOTH, USERS, true), refused))
+                .isEmpty();
+        assertThat(StandbyAuthRules.learnFromRefusal(standby(OPEN, OPEN, true), SiteProbeResult.NOBODY))
+                .isEmpty();
     }
 
     @Test
@@ -69,7 +77,8 @@ class StandbyAuthRulesTest {
         SiteUsers open = SiteUsers.getDefaultInstance();
 
         assertThat(StandbyAuthRules.mayStore(copying, true, open)).isFalse();
-        assertThat(StandbyAuthRules.mayStore(SiteRecord.getDefaultInstance(), true, open)).isTrue();
+        assertThat(StandbyAuthRules.mayStore(SiteRecord.getDefaultInstance(), true, open))
+                .isTrue();
     }
 
     @Test
