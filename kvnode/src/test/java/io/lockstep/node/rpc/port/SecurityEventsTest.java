@@ -194,6 +194,7 @@ final class SecurityEventsTest {
         return () -> {
             await().until(() -> !node.unanswered.isEmpty());
             node.permissions = current;
+            node.silent = false;
             node.unanswered.get(0).complete(null);
         };
     }
