@@ -87,8 +87,7 @@ final class AtATerminalTest {
                 "del shop/ | no key is named \"shop/\", but 3 keys",
                 "ls shop/* | * is not a wildcard",
                 "du shop/* | * is not a wildcard",
-                "get x y | a second word is the end of a range",
-                "del x y | all keys from \"x\" up to \"y\" will be deleted in 2 s"
+                "get x y | a second word is the end of a range"
             })
     void nearMiss_isExplainedToAPersonOnly(String line, String note) {
         KvRun.Result ofScript = run(false, line);
@@ -99,6 +98,15 @@ final class AtATerminalTest {
             assertThat(shown.out()).isEqualTo(ofScript.out());
             assertThat(shown.exitCode()).isZero();
         });
+    }
+
+    @Test
+    void del_ofTwoKeys_warnsAndWaitsForAPersonOnly() {
+        assertThat(run(false, "del x y").err()).isEmpty();
+        long begin = System.nanoTime();
+
+        assertThat(run(true, "del x y").err()).contains("all keys from \"x\" up to \"y\" will be deleted in 2 s");
+        assertThat(System.nanoTime() - begin).isGreaterThan(2_000_000_000L);
     }
 
     @Test
