@@ -174,7 +174,7 @@ public final class Maintenance {
                 .setCountOnly(true);
         consistency.applyTo(read);
         try {
-            BlockingCallAdapter.await(() -> caller.range(member, read.build()));
+            BlockingCallAdapter.await(() -> caller.rangeAvoidingDrills(member, read.build()));
         } catch (ClientException failed) {
             // A learner refuses such a read, but makes the same check when it is asked for the backup.
             if (!failed.reason().endsWith("not supported for learner")) {

@@ -11,6 +11,8 @@ import io.lockstep.client.SiteStatus.Role;
 import io.lockstep.client.Sites.Promoted;
 import io.lockstep.client.Sites.Switched;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -246,7 +248,7 @@ final class TwoSitesTest {
     }
 
     @Test
-    void drill_servesOnlyClientsThatListNoOtherSite() {
+    void drill_servesOnlyClientsThatListNoOtherSite() throws IOException {
         awaitAtB(put(both, 0));
         String alias = b.endpoints().get(0).replace("127.0.0.1", "localhost");
         List<String> bFirst = List.of(b.endpoints().get(0), a.endpoints().get(0));
@@ -265,6 +267,14 @@ final class TwoSitesTest {
             assertThat(near.keys().read("n/7", Consistency.stale()).count()).isZero();
             awaited().until(() -> atTheStandby.values.size() > 1);
             assertThat(atTheStandby.values).containsExactly(0, 1);
+            Endpoint drill = Endpoint.parse(b.endpoints().get(0));
+            assertThatThrownBy(() -> near.maintenance().snapshot(drill, OutputStream.nullOutputStream(), left -> {}))
+                    .as("a backup of the drill, for a client of both sites")
+                    .isInstanceOf(IOException.class);
+            try (KvClient fresh =
+                    client(List.of(b.endpoints().get(0), b.endpoints().get(0).replace("http://", "")))) {
+                fresh.maintenance().snapshot(drill, OutputStream.nullOutputStream(), left -> {});
+            }
 
             a.kill(0);
             Keyspace inTheOutage = both.keys().withTimeout(Duration.ofSeconds(1));

@@ -129,6 +129,12 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
         this.bytes = spec.requestBytes();
     }
 
+    /** Lets a detached site refuse this call to one member as it refuses all others: see {@link DetachedSiteGuard}. */
+    RetryingCall<Q, A> avoidingDrills() {
+        headers.discardAll(DetachHeader.KEY);
+        return this;
+    }
+
     /** Makes this a numbered write, before it starts. Returns false if that is not possible. */
     boolean number(NumberedWriteRouter.Need need) {
         numbered = writers.number(this, need);

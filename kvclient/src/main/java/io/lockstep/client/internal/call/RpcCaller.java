@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Starts calls with one timeout. Any thread may use it. Its futures complete on the event loop, so they reach users
@@ -98,6 +99,11 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
 
     public CompletableFuture<RangeResponse> range(Endpoint member, RangeRequest request) {
         return at(member, KVGrpc.getRangeMethod(), request);
+    }
+
+    /** Like {@link #range(Endpoint, RangeRequest)}, but fails if the member belongs to a drill that this client avoids. */
+    public CompletableFuture<RangeResponse> rangeAvoidingDrills(Endpoint member, RangeRequest request) {
+        return at(member, KVGrpc.getRangeMethod(), request, RetryingCall.Kind.READ, RetryingCall::avoidingDrills);
     }
 
     /** Whether any member may answer by itself, so that the nearest one is asked. */
@@ -200,10 +206,20 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
 
     public <Q, A> CompletableFuture<A> at(
             Endpoint member, MethodDescriptor<Q, A> method, Q request, RetryingCall.Kind kind) {
+        return at(member, method, request, kind, UnaryOperator.identity());
+    }
+
+    private <Q, A> CompletableFuture<A> at(
+            Endpoint member,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            RetryingCall.Kind kind,
+            UnaryOperator<RetryingCall<Q, A>> option) {
         RetryingCall.Spec<Q, A> spec = new RetryingCall.Spec<>(method, request, kind, timeout.toNanos());
         return balancer()
                 .of(member)
-                .map(channel -> new RetryingCall<>(calls, channel, spec).start())
+                .map(channel ->
+                        option.apply(new RetryingCall<>(calls, channel, spec)).start())
                 .orElseGet(() -> CompletableFuture.failedFuture(skipped(member)));
     }
 
