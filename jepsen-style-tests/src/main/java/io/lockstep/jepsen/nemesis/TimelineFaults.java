@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -159,6 +160,6 @@ final class TimelineFaults {
 
     /** Returns the folder of the run's results. */
     private static Path folder(Cluster cluster) {
-        return cluster.log(1).getParent();
+        return Objects.requireNonNull(cluster.log(1).getParent());
     }
 }
