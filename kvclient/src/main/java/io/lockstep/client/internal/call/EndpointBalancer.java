@@ -304,6 +304,14 @@ public final class EndpointBalancer {
         }
     }
 
+    /** Whether the client has met a standby, and its calls now go to another endpoint, of the leading site. */
+    boolean usesLeadingSiteInsteadOf(EndpointChannel channel) {
+        int used = inUse.get();
+        return standbys.leads(used)
+                && channels.get(used) != channel
+                && !channels.get(used).latency().isAvoided(System.nanoTime());
+    }
+
     /** Whether any answer has shown that one of the endpoints belongs to a standby site. */
     public boolean knowsStandbys() {
         return !standbys.isUnknown();

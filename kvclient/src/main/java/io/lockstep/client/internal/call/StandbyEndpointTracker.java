@@ -47,6 +47,10 @@ final class StandbyEndpointTracker {
         return shown.get(slot) > 0;
     }
 
+    boolean leads(int slot) {
+        return shown.get(slot) == LEADS;
+    }
+
     /**
      * Records that the endpoint has refused a call because it is a standby.
      *

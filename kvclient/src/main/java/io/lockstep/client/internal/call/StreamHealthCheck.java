@@ -21,6 +21,9 @@ import java.util.concurrent.TimeUnit;
  * <p>So after each second in which no stream has received anything, this class sends a health check, which needs
  * neither a user nor a leader. Any answer counts. Nothing is sent while the endpoint has no streams.
  *
+ * <p>A standby that has stopped following passes that check, but its streams get no changes. So in a client of several
+ * sites, the streams also leave when the calls have moved to another endpoint, which belongs to the leading site.
+ *
  * <p>The lock is shared by the event loop and the threads that open and close streams.
  */
 public final class StreamHealthCheck {
@@ -49,7 +52,7 @@ public final class StreamHealthCheck {
     /**
      * Registers a stream.
      *
-     * @param onSilence runs on the event loop if the member does not answer
+     * @param onSilence runs on the event loop if the stream should move to the endpoint in use
      */
     public synchronized void add(Runnable onSilence) {
         if (!balancer.leavesSilentMembers()) {
@@ -93,6 +96,9 @@ public final class StreamHealthCheck {
     }
 
     private void beat() {
+        if (balancer.usesLeadingSiteInsteadOf(channel)) {
+            registered().forEach(Runnable::run);
+        }
         if (!needsCheck()) {
             return;
         }
@@ -109,6 +115,10 @@ public final class StreamHealthCheck {
                 () -> channel.channel().newCall(HEALTH_CHECK, options), new Metadata(), Empty.getDefaultInstance());
     }
 
+    private synchronized List<Runnable> registered() {
+        return List.copyOf(streams);
+    }
+
     private synchronized boolean needsCheck() {
         running = !streams.isEmpty();
         if (running && activitySeen) {
@@ -120,6 +130,6 @@ public final class StreamHealthCheck {
     }
 
     private synchronized List<Runnable> abandoned(Status status) {
-        return status.getCode() == Status.Code.DEADLINE_EXCEEDED && !activitySeen ? List.copyOf(streams) : List.of();
+        return status.getCode() == Status.Code.DEADLINE_EXCEEDED && !activitySeen ? registered() : List.of();
     }
 }
