@@ -22,6 +22,7 @@ class ExactlyOnceTxnTest extends OnThreeNodes {
         super(cluster);
         lossy = KvClient.builder()
                 .endpoints(cluster.endpoints().toArray(String[]::new))
+                .numberedWrites(false)
                 .interceptors(connection)
                 .build();
     }

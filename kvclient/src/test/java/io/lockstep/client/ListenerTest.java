@@ -137,6 +137,7 @@ final class ListenerTest {
         try (FakeMember member = new FakeMember();
                 KvClient client = KvClient.builder()
                         .endpoints(member.endpoint())
+                        .numberedWrites(false)
                         .interceptors(interceptor)
                         .build()) {
             client.sync().put("k", "v");

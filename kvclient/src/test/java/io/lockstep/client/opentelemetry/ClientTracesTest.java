@@ -78,6 +78,7 @@ final class ClientTracesTest {
         return KvClient.builder()
                 .endpoints(endpoints)
                 .listener(new ClientTraces(telemetry))
+                .numberedWrites(false)
                 .interceptors(reading)
                 .build();
     }
