@@ -34,10 +34,7 @@ public final class Op {
             throw new IllegalArgumentException(
                     "a put in a transaction can't have a TTL: grant a lease, and attach the key to it");
         }
-        if (request.getAck() == Ack.ALL.wire() || request.getAck() == Ack.SITES.wire()) {
-            throw new IllegalArgumentException("a put in a transaction can't have " + request.getAck()
-                    + ": call ack() on the outermost transaction");
-        }
+        refuseIgnored(request.getAck());
         return new Op(prefix ->
                 RequestOp.newBuilder().setRequestPut(prefix.addTo(request)).build());
     }
@@ -114,11 +111,19 @@ public final class Op {
                 .build());
     }
 
-    /** Runs a nested transaction. Its changes have the same revision as those of the outer one. */
+    /** Runs a nested transaction, at the revision of the outer one. It can't wait for all members or sites. */
     public static Op txn(Txn txn) {
         requireNonNull(txn, "txn");
+        refuseIgnored(txn.wireAck());
         return new Op(prefix ->
                 RequestOp.newBuilder().setRequestTxn(txn.toRequest(prefix)).build());
+    }
+
+    private static void refuseIgnored(io.lockstep.api.Ack ack) {
+        if (ack == Ack.ALL.wire() || ack == Ack.SITES.wire()) {
+            throw new IllegalArgumentException(
+                    "a step of a transaction can't have " + ack + ": call ack() on the outermost transaction");
+        }
     }
 
     /** Returns the operation with this prefix added to its keys. No keyspace adds a further prefix. */

@@ -131,6 +131,10 @@ public final class Txn {
                 settings.toBuilder().setAck(ack.wire()).build());
     }
 
+    io.lockstep.api.Ack wireAck() {
+        return settings.getAck();
+    }
+
     /** Returns etcd's message, for {@link RawCalls#txn}. */
     public TxnRequest toRequest() {
         return toRequest(KeyPrefix.NONE);

@@ -134,8 +134,8 @@ public final class WorkQueue {
         public boolean done(Txn own) {
             claimed.noteUnfinished("item.done(txn) failed, and the handler returned normally");
             Txn stored = own.in(backend.prefix());
-            TxnOutcome outcome =
-                    write(idempotencyKey -> ExactlyOnceTxn.withAckOf(stored, finish(stored, idempotencyKey)));
+            TxnOutcome outcome = write(
+                    idempotencyKey -> ExactlyOnceTxn.withAckOf(stored, finish(stored.ack(Ack.QUORUM), idempotencyKey)));
             if (!outcome.happened()) {
                 throw caller.refusal(
                         Status.Code.FAILED_PRECONDITION,

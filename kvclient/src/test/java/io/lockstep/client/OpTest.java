@@ -12,5 +12,8 @@ final class OpTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Op.put("k", "v", PutOptions.DEFAULT.ack(ack)))
                 .withMessageContaining("outermost transaction");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Op.txn(Txn.of(Op.put("k", "v")).ack(ack)))
+                .withMessageContaining("outermost transaction");
     }
 }

@@ -5,6 +5,7 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
+import io.lockstep.client.Ack;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
@@ -68,7 +69,8 @@ public final class ExactlyOnceCommit {
     }
 
     private Txn form(IdempotencyKey idempotencyKey) {
-        Op noting = Op.txn(txn.then(idempotencyKey.change(THEN)).otherwise(idempotencyKey.change(OTHERWISE)));
+        Op noting = Op.txn(
+                txn.ack(Ack.QUORUM).then(idempotencyKey.change(THEN)).otherwise(idempotencyKey.change(OTHERWISE)));
         return ExactlyOnceTxn.withAckOf(
                 txn, Txn.when(idempotencyKey.isUnchanged()).then(noting));
     }
