@@ -118,7 +118,10 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#read(ByteString, GetOptions)}. */
     public CompletableFuture<Found> read(ByteString key, GetOptions options) {
-        return read(options.toRequest(key), found -> found);
+        RangeRequest request = options.toRequest(key);
+        return request.getLimit() > 0 || request.getCountOnly()
+                ? delivery.of(new VisibleRangeReader(backend, request).read(), found -> found)
+                : read(request, found -> found);
     }
 
     private static RangeRequest single(String key) {

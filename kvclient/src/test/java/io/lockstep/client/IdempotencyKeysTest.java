@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeRequest.SortOrder;
+import io.lockstep.api.RangeRequest.SortTarget;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.junit.Lockstep;
@@ -49,7 +51,7 @@ final class IdempotencyKeysTest {
         Replica following = keys.replica("");
 
         keys.update("stock/ink", before -> Optional.of("1"));
-        keys.commitOnce(Txn.of(Op.put("stock/pen", "1")));
+        keys.commitOnce(Txn.of(Op.put("stock/pen", "1")).ack(Ack.ALL));
         keys.put("stock/wax", "1");
 
         String[] expected = {"stock/ink", "stock/pen", "stock/wax"};
@@ -62,6 +64,12 @@ final class IdempotencyKeysTest {
         assertThat(scanned).containsExactly(expected);
         assertThat(keys.list("")).extracting(KeyValue::key).containsExactly(expected);
         assertThat(keys.list("").count()).isEqualTo(3);
+        GetOptions all = GetOptions.DEFAULT.withPrefix();
+        assertThat(keys.read("", all.countOnly()).count()).isEqualTo(3);
+        assertThat(keys.read("", all.limit(1)).count()).isEqualTo(3);
+        Found last = keys.read("", all.sort(SortTarget.KEY, SortOrder.DESCEND).limit(1));
+        assertThat(last).extracting(KeyValue::key).containsExactly("stock/wax");
+        assertThat(last.count()).isEqualTo(3);
         assertThat(following.list()).extracting(KeyValue::key).containsExactly(expected);
         assertThat(keys.replica("").list()).extracting(KeyValue::key).containsExactly(expected);
     }

@@ -37,7 +37,7 @@ public final class IdempotencyKeyPrefixes {
                 && key.substring(start).startsWith(NAME);
     }
 
-    static ByteString idempotencyPrefix(ByteString place) {
+    public static ByteString idempotencyPrefix(ByteString place) {
         return place.concat(NAME);
     }
 
