@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
+import io.lockstep.api.AlarmRequest;
+import io.lockstep.api.AlarmType;
 import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
@@ -104,6 +107,32 @@ class RestoreFromEtcdTest {
                         }
                     });
                 }
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+    }
+
+    @Test
+    void snapshot_withTheAlarmCorrupt_isRefusedUnlessAccepted() throws Exception {
+        try (ServerProcess etcd = EtcdRecording.start(Servers.etcdOrSkip())) {
+            ManagedChannel channel = EtcdRecording.connect(etcd);
+            try {
+                EtcdSample source = new EtcdSample(channel);
+                source.put("k", "1", 0);
+                MaintenanceGrpc.newBlockingStub(channel)
+                        .alarm(AlarmRequest.newBuilder()
+                                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                                .setAlarm(AlarmType.CORRUPT)
+                                .setMemberID(0xbad)
+                                .build());
+                Path snapshot = EtcdRecording.save(source, temp.resolve("snapshot.db"));
+                Path data = temp.resolve("restored");
+
+                assertThatThrownBy(() -> RestoredMember.into(data, false).from(snapshot))
+                        .hasMessageContaining("CORRUPT for member bad");
+                assertThat(RestoredMember.into(data, true).from(snapshot).getKeys())
+                        .isEqualTo(1);
             } finally {
                 channel.shutdownNow();
             }

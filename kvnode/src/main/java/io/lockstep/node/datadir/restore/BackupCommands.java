@@ -229,7 +229,8 @@ public class BackupCommands {
 
         @Option(
                 names = "--skip-hash-check",
-                description = "Accept a file whose SHA-256 does not match, or a database of etcd without its log.")
+                description =
+                        "Accept a file whose SHA-256 does not match, or etcd's data without its log or with the alarm CORRUPT.")
         private boolean skipDigest;
 
         @Option(

@@ -1,5 +1,7 @@
 package io.lockstep.node.datadir.restore;
 
+import io.lockstep.api.AlarmMember;
+import io.lockstep.api.AlarmType;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.Founding;
@@ -21,6 +23,7 @@ import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +110,9 @@ public record BackupRestorer(
         if (EtcdDataReader.isAt(file)) {
             EtcdDataReader.Digest digest = skipDigest ? EtcdDataReader.Digest.IGNORED : EtcdDataReader.Digest.REQUIRED;
             try (EtcdDataReader reader = EtcdDataReader.open(file, digest, listener)) {
+                if (!skipDigest) {
+                    refuseCorrupt(file, reader);
+                }
                 NativeLibraries.load(directory);
                 return convert(reader, listener);
             }
@@ -123,6 +129,23 @@ public record BackupRestorer(
                 skipped(backup.manifest()),
                 database -> BackupSstVerifier.unpack(file, database, skipDigest, listener));
         return backup.manifest();
+    }
+
+    /** The restore clears alarms, so nothing would stop the new cluster from serving the wrong data. */
+    private static void refuseCorrupt(Path file, EtcdDataReader reader) throws IOException {
+        List<AlarmMember> alarms = new ArrayList<>();
+        reader.database().alarms(alarms::add);
+        for (AlarmMember alarm : alarms) {
+            // A snapshot file names no member, and an alarm may name none either.
+            boolean isOfAnother =
+                    reader.memberId() != 0 && alarm.getMemberID() != 0 && alarm.getMemberID() != reader.memberId();
+            if (alarm.getAlarm() == AlarmType.CORRUPT && !isOfAnother) {
+                throw new BackupException(
+                        file + " may have wrong data, because etcd had raised the alarm CORRUPT for member "
+                                + Long.toHexString(alarm.getMemberID())
+                                + ": restore an older snapshot or another member's directory, or accept this data with --skip-hash-check");
+            }
+        }
     }
 
     private BackupManifest convert(EtcdDataReader reader, ReadProgressListener listener) throws IOException {
