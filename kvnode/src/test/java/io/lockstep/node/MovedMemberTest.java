@@ -15,6 +15,7 @@ import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.datadir.directory.OfflineMemberState;
+import io.lockstep.node.error.KvError;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.transport.JoinClient;
 import io.lockstep.proto.log.MemberRecord;
@@ -349,7 +350,7 @@ final class MovedMemberTest {
     }
 
     @Test
-    void member_restartsWithTlsOnAnotherPortBeforeItsUpdate_publishesThatPort() {
+    void member_restartsWithTlsOnAnotherPortBeforeItsUpdate_servesOnlyAfterTheUpdate() {
         bootstrap("http");
         String first = urls.get("a").replace("http:", "https:");
         update("a", first);
@@ -358,8 +359,10 @@ final class MovedMemberTest {
 
         restartAt("b", newUrl("https"));
 
-        await().atMost(NamedNodes.TIMEOUT)
-                .until(() -> listed("a", "b").getPeerURLsList().equals(List.of(urls.get("b"))));
+        assertThatThrownBy(() -> nodes.kv("b").put(NamedNodes.put("refused")))
+                .hasMessageContaining(KvError.ADDRESS_UNLISTED.text());
+        update("b", urls.get("b"));
+        write("b");
     }
 
     @Test

@@ -42,10 +42,7 @@ public final class OwnAddressGuard {
         List<PeerAddress> own = config.port().advertised();
         isAlone = members.members().size() == 1;
         PeerRoute listed = members.routeTo(config.me());
-        // While the cluster changes to TLS, a member that has got its certificate publishes its https URLs itself.
-        boolean changesToTls =
-                listed.awaitsTls() && config.port().listeners().stream().anyMatch(RaftConfig.Listener::tls);
-        if (changesToTls || own.contains(config.me().address()) || !Collections.disjoint(own, listed.addresses())) {
+        if (own.contains(config.me().address()) || !Collections.disjoint(own, listed.addresses())) {
             isConfirmed = true;
         }
     }
