@@ -9,6 +9,7 @@ import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Lease;
 import io.lockstep.client.Lock;
+import io.lockstep.node.embedded.ClientLink;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -118,6 +119,21 @@ final class LostLockAndLeaseTest {
         await().atMost(TIMEOUT).until(() -> child.info().command().isEmpty());
     }
 
+    @Test
+    void lock_thatCannotBeRenewed_stopsTheCommandBeforeItExpires() {
+        ClientLink link = cluster.link("holder");
+        String path = RawArgumentBytes.ofText(folder.toString());
+        Future<Integer> exitCode = kv(
+                "lock", "expiring", "--ttl=6", "--endpoints=" + link.endpoints().get(0), "sh", "-c", JOB, path);
+        await().atMost(TIMEOUT).until(() -> Files.exists(folder.resolve("pid")));
+
+        link.cut();
+
+        awaitSaid("the lock is about to expire");
+        link.heal();
+        assertThat(exitCode).succeedsWithin(TIMEOUT).isEqualTo(1);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 7})
     void lock_heldToTheEnd_hasTheCommandsExitCode(int code) {
@@ -144,6 +160,16 @@ final class LostLockAndLeaseTest {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(folder.resolve("arguments")).hasContent(ARGUMENTS));
         exitCode.cancel(true);
+    }
+
+    @Test
+    void watch_whoseCommandFails_failsAndNamesTheRevision() {
+        long revision = client.keys().put("failing", "1").revision().orElseThrow();
+
+        assertThat(kv("watch", "failing", "--rev", "1", "--", "false"))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(1);
+        awaitSaid("--rev " + revision);
     }
 
     @ParameterizedTest

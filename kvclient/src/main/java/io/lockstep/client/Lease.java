@@ -35,6 +35,11 @@ public final class Lease implements AutoCloseable {
         return kept.isAlive();
     }
 
+    /** Returns how long the lease stays {@linkplain #isAlive alive} if no further renewal succeeds, or zero. */
+    public Duration timeLeft() {
+        return kept.timeLeft();
+    }
+
     /**
      * Completes when the lease has ended, or may have ended because it was not renewed in time. Never completes if the
      * lease was closed first. Callbacks run on a thread that they may block.

@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "  kv watch greeting -- ./notify.sh now   runs the command for each change",
             "",
             "A command after -- runs with ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and"
-                    + " ETCD_WATCH_VALUE set."
+                    + " ETCD_WATCH_VALUE set. If it fails, kv exits with 1."
         })
 public final class WatchCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first key of the range.")
@@ -159,7 +159,9 @@ public final class WatchCommand extends ClientCommand {
         @Override
         public void onAnswer(WatchResponse answer) {
             try {
-                print(answer);
+                if (!ended.isDone()) {
+                    print(answer);
+                }
             } catch (RuntimeException e) {
                 ended.completeExceptionally(e);
             }
@@ -216,7 +218,8 @@ public final class WatchCommand extends ClientCommand {
         environment.put("ETCD_WATCH_VALUE", GoStyleFormat.quote(event.getKv().getValue()));
         int exitCode = builder.start().onExit().join().exitValue();
         if (exitCode != 0) {
-            console().note("\"" + command.get(0) + "\" ended with " + exitCode);
+            throw new CommandFailed("\"" + command.get(0) + "\" ended with " + exitCode
+                    + "; to repeat it and continue, add --rev " + event.getKv().getModRevision());
         }
     }
 }

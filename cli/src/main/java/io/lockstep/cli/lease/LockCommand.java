@@ -19,9 +19,12 @@ import io.lockstep.client.Txn;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Stack;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +44,8 @@ import picocli.CommandLine.Parameters;
                     + " and kv exits with its exit code. If kv is asked to terminate, it keeps the lock until COMMAND"
                     + " has exited.",
             "",
-            "If the lock is lost, kv stops COMMAND and its child processes, and exits with 1. It sends SIGTERM, and"
-                    + " after " + ProcessTree.GRACE_SECONDS + " seconds SIGKILL.",
+            "If the lock is lost or about to expire, kv stops COMMAND and its child processes, and exits with 1. It sends"
+                    + " SIGTERM, and at most 2 seconds later SIGKILL.",
             "",
             "Examples:",
             "  kv lock jobs                             holds the lock until Ctrl-C",
@@ -50,6 +53,9 @@ import picocli.CommandLine.Parameters;
         })
 final class LockCommand extends ClientCommand {
     private static final String KEY_VARIABLE = "ETCD_LOCK_KEY";
+
+    /** How long before the lease's end the command gets SIGTERM, at most. */
+    private static final Duration MAX_NOTICE = Duration.ofMillis(2500);
 
     /** A timeout that is effectively infinite. */
     static final Duration FOREVER = Duration.ofDays(365);
@@ -116,7 +122,7 @@ final class LockCommand extends ClientCommand {
                 if (held.getKvsCount() == 0 || !lock.isHeld()) {
                     throw new CommandFailed(lost("lock"));
                 }
-                return command == null ? hold(held, lock) : supervise(start(command, held), lock, client);
+                return command == null ? hold(held, lock) : supervise(start(command, held), lock, lease, client);
             }
         });
     }
@@ -201,12 +207,17 @@ final class LockCommand extends ClientCommand {
     }
 
     /** Waits for the command. Its success counts only if the lock was held to the end. */
-    private int supervise(Process process, Lock lock, KvClient client) {
+    private int supervise(Process process, Lock lock, Lease lease, KvClient client) {
+        // A renewal that hangs is repeated at another member with a third of the TTL left, so the notice is shorter.
+        Duration notice = Collections.min(List.of(MAX_NOTICE, lease.ttl().dividedBy(4)));
         try {
-            InterruptibleWait.await(CompletableFuture.anyOf(process.onExit(), lock.lost()));
+            boolean isExpiring = expiresFirst(lease, notice, CompletableFuture.anyOf(process.onExit(), lock.lost()));
             if (process.isAlive()) {
-                console().error(lost("lock") + "; stopping the command");
-                ProcessTree.stop(process, KEY_VARIABLE + "=" + lock.key().toStringUtf8());
+                String why = isExpiring ? "the lock is about to expire: its lease could not be renewed" : lost("lock");
+                console().error(why + "; stopping the command");
+                // The last fifth of the notice is left for SIGKILL to take effect.
+                ProcessTree.stop(
+                        process, KEY_VARIABLE + "=" + lock.key().toStringUtf8(), notice.minus(notice.dividedBy(5)));
                 return CommandFailed.FAILED;
             }
             // Ask isEnding last: the shutdown hook may release the lock during the check.
@@ -218,6 +229,22 @@ final class LockCommand extends ClientCommand {
         } finally {
             process.destroy();
             InterruptibleWait.await(process.onExit());
+        }
+    }
+
+    /** Waits for the event, but returns true as soon as the lease has no more time left than the notice. */
+    private static boolean expiresFirst(Lease lease, Duration notice, CompletableFuture<?> event) {
+        CountDownLatch happened = new CountDownLatch(1);
+        event.thenRun(happened::countDown);
+        try {
+            while (!happened.await(lease.timeLeft().minus(notice).toNanos(), TimeUnit.NANOSECONDS)) {
+                if (lease.timeLeft().compareTo(notice) <= 0) {
+                    return lease.isAlive();
+                }
+            }
+            return false;
+        } catch (InterruptedException ended) {
+            throw InterruptibleWait.interrupted();
         }
     }
 

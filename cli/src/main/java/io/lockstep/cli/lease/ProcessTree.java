@@ -6,6 +6,7 @@ import io.lockstep.cli.command.InterruptibleWait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,9 +14,6 @@ import java.util.stream.Stream;
 
 /** Stops a process with its descendants, since a shell script passes no signal on to the programs that do its work. */
 final class ProcessTree {
-    /** The grace period is short, because the lock's next holder may already be running. */
-    static final int GRACE_SECONDS = 2;
-
     private ProcessTree() {}
 
     /**
@@ -23,7 +21,8 @@ final class ProcessTree {
      *
      * @param variable NAME=VALUE that only this tree has. On Linux it also finds the processes whose parent has ended
      */
-    static void stop(Process root, String variable) {
+    static void stop(Process root, String variable, Duration grace) {
+        long killNanos = System.nanoTime() + grace.toNanos();
         // List them first: a process whose parent has ended is no descendant any more.
         List<ProcessHandle> all = withDescendants(Stream.concat(
                         Stream.of(root.toHandle()), ProcessHandle.allProcesses().filter(each -> has(each, variable)))
@@ -32,7 +31,7 @@ final class ProcessTree {
         try {
             InterruptibleWait.await(CompletableFuture.allOf(
                             all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
-                    .completeOnTimeout(null, GRACE_SECONDS, TimeUnit.SECONDS));
+                    .completeOnTimeout(null, killNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
         } finally {
             withDescendants(all).forEach(ProcessHandle::destroyForcibly);
         }

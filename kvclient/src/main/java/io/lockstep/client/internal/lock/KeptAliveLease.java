@@ -108,6 +108,10 @@ public final class KeptAliveLease {
         return !closed && !loss.hasFired() && System.nanoTime() - aliveUntilNanos < 0;
     }
 
+    public Duration timeLeft() {
+        return isAlive() ? Duration.ofNanos(Math.max(0, aliveUntilNanos - System.nanoTime())) : Duration.ZERO;
+    }
+
     /** Completes on the event loop when the lease is lost. */
     public CompletableFuture<Void> lost() {
         return loss.inner();
