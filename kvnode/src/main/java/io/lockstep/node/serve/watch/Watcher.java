@@ -60,7 +60,7 @@ final class Watcher {
         this.stamps = request.getWithStamps();
         this.fragments = request.getFragment();
         this.progress = request.getProgressNotify();
-        this.standby = request.getWithTimeline();
+        this.standby = request.getWithTimeline() && fragments; // the Java client asks for timelines, but no fragments
         this.puts = !request.getFiltersList().contains(FilterType.NOPUT);
         this.deletes = !request.getFiltersList().contains(FilterType.NODELETE);
         this.next = next;

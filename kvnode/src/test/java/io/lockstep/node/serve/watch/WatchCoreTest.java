@@ -321,9 +321,9 @@ class WatchCoreTest {
 
     @Test
     void revisionsOfOneBatch_areMergedOnlyForAStandby_andToCatchUp() {
-        core.create(stream, watch("a").setRangeEnd(bytes("z")).build());
-        core.create(
-                stream, watch("a").setRangeEnd(bytes("z")).setWithTimeline(true).build());
+        var withTimeline = watch("a").setRangeEnd(bytes("z")).setWithTimeline(true);
+        core.create(stream, withTimeline.build());
+        core.create(stream, withTimeline.setFragment(true).build());
         core.changes(history.batch(List.of(List.of("a"), List.of("a", "b"), List.of("-a"))));
         core.create(
                 stream, watch("a").setRangeEnd(bytes("z")).setStartRevision(2).build());
