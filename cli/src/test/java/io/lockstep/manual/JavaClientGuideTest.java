@@ -155,10 +155,7 @@ final class JavaClientGuideTest {
     @Test
     void unknownOutcomeExample_firstAnswerLost_writesOnce() throws Exception {
         FirstTxnAnswerLoss loss = new FirstTxnAnswerLoss();
-        try (KvClient lossy = builder(cluster.endpoint(0))
-                .numberedWrites(false)
-                .interceptors(loss)
-                .build()) {
+        try (KvClient lossy = builder(cluster.endpoint(0)).interceptors(loss).build()) {
             run(
                     code("java-client.md", block -> block.contains("UnknownOutcome")),
                     lossy.keys().withPrefix("lossy/"));

@@ -44,7 +44,7 @@ public final class KvClientBuilder {
     private List<Channel> channels = List.of();
     private List<ClientInterceptor> interceptors = List.of();
     private @Nullable CallListener listener;
-    private boolean numberedWrites = true;
+    private @Nullable Boolean numberedWrites;
     private @Nullable ClientTls tls;
     private @Nullable TokenAuthenticator authenticator;
     private @Nullable Executor callbackExecutor;
@@ -95,8 +95,7 @@ public final class KvClientBuilder {
 
     /**
      * Sets interceptors for all calls, including the client's own probes. The last one is the outermost. They must pass
-     * on their call options, and must not block. They see {@linkplain #numberedWrites numbered writes} as calls of
-     * {@code lockstep.write.v1.Writes/Batch}, outside the caller's gRPC context.
+     * on their call options, and must not block. With interceptors, {@link #numberedWrites} is off by default.
      */
     public KvClientBuilder interceptors(ClientInterceptor... interceptors) {
         requireNonNull(interceptors, "interceptors");
@@ -107,7 +106,8 @@ public final class KvClientBuilder {
     /**
      * Sets whether writes are numbered and sent in batches, where the cluster supports that. The cluster deduplicates
      * numbered writes, so the client retries them if a member dies, and they take effect exactly once and in order. The
-     * default is true.
+     * default is true, unless there are {@link #interceptors}: those would see {@code lockstep.write.v1.Writes/Batch}
+     * instead of the puts that they may rely on.
      */
     public KvClientBuilder numberedWrites(boolean numberedWrites) {
         this.numberedWrites = numberedWrites;
@@ -230,7 +230,8 @@ public final class KvClientBuilder {
             List<EndpointChannel> endpointChannels = endpointChannels(policy.given(), channelFactory, own);
             EndpointBalancer all =
                     new EndpointBalancer(endpointChannels, policy, channelFactory, eventLoop, limits, own);
-            NumberedWriteRouter writers = new NumberedWriteRouter(all, numberedWrites);
+            NumberedWriteRouter writers =
+                    new NumberedWriteRouter(all, numberedWrites == null ? interceptors.isEmpty() : numberedWrites);
             RpcCaller caller =
                     new RpcCaller(new RetryingCall.ClientContext(all, retries, listener, writers), callbacks, timeout);
             return new KvClient(

@@ -188,7 +188,6 @@ class ClientRecipesTest extends OnThreeNodes {
         LostAnswers lost = new LostAnswers();
         try (KvClient unlucky = KvClient.builder()
                         .endpoints(cluster.endpoints().toArray(String[]::new))
-                        .numberedWrites(false)
                         .interceptors(lost)
                         .build();
                 Lease lease = kv.openLease(TTL)) {

@@ -321,10 +321,7 @@ final class ConflictsTest {
         conflictAtAAndB("ada");
         LostResolutions lost = new LostResolutions();
 
-        try (KvClient client = builder(CLUSTERS.get(1))
-                .numberedWrites(false)
-                .interceptors(lost)
-                .build()) {
+        try (KvClient client = builder(CLUSTERS.get(1)).interceptors(lost).build()) {
             handles.add(client.keys().mergeConflicts(prefix, ConflictsTest::union));
             awaitEverywhere("ada", "a b");
         }

@@ -22,7 +22,6 @@ class ExactlyOnceTxnTest extends OnThreeNodes {
         super(cluster);
         lossy = KvClient.builder()
                 .endpoints(cluster.endpoints().toArray(String[]::new))
-                .numberedWrites(false)
                 .interceptors(connection)
                 .build();
     }

@@ -318,10 +318,7 @@ final class KvClientTest {
             }
         };
         try (FakeMember one = new FakeMember();
-                KvClient client = builder(one.endpoint())
-                        .numberedWrites(false)
-                        .interceptors(broken)
-                        .build()) {
+                KvClient client = builder(one.endpoint()).interceptors(broken).build()) {
             assertThatThrownBy(() -> client.sync().put("k", "v"))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessageContaining("a mistake");

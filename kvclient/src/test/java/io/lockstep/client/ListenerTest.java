@@ -137,7 +137,6 @@ final class ListenerTest {
         try (FakeMember member = new FakeMember();
                 KvClient client = KvClient.builder()
                         .endpoints(member.endpoint())
-                        .numberedWrites(false)
                         .interceptors(interceptor)
                         .build()) {
             client.sync().put("k", "v");

@@ -114,7 +114,7 @@ final class MisuseTest extends WithCompetingClients {
     @Test
     void client_closedWhileAnotherThreadRevokesALease_stillRevokesIt() {
         CompletableFuture<Void> stalled = new CompletableFuture<>();
-        KvClient own = connect(builder -> builder.numberedWrites(false).interceptors(new ClientInterceptor() {
+        KvClient own = connect(builder -> builder.interceptors(new ClientInterceptor() {
             @Override
             public <Q, R> ClientCall<Q, R> interceptCall(
                     MethodDescriptor<Q, R> method, CallOptions options, Channel next) {

@@ -48,7 +48,7 @@ class NumberedWritesTest extends OnThreeNodes {
 
     NumberedWritesTest(EmbeddedCluster cluster) {
         super(cluster);
-        lossy = builder().interceptors(new Lossy()).build();
+        lossy = builder().interceptors(new Lossy()).numberedWrites(true).build();
     }
 
     private KvClientBuilder builder() {

@@ -147,7 +147,6 @@ final class QueueWorkerTest {
                 .endpoints(link.endpoints().get(0))
                 .timeout(Duration.ofSeconds(1))
                 .leaseTtl(Duration.ofSeconds(5))
-                .numberedWrites(false)
                 .interceptors(new RequestRecorder(sent))
                 .build()) {
             cutOff.keys()

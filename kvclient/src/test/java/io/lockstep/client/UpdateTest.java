@@ -39,7 +39,7 @@ final class UpdateTest {
     UpdateTest(EmbeddedCluster cluster) {
         endpoints = cluster.endpoints().toArray(String[]::new);
         client = builder().build();
-        lossy = builder().numberedWrites(false).interceptors(connection).build();
+        lossy = builder().interceptors(connection).build();
         keys = client.keys();
     }
 

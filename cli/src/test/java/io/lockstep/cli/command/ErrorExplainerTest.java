@@ -29,7 +29,6 @@ final class ErrorExplainerTest {
         };
         try (KvClient client = KvClient.builder()
                 .endpoints("127.0.0.1:1")
-                .numberedWrites(false)
                 .interceptors(refusing)
                 .timeout(Duration.ofMillis(300))
                 .build()) {

@@ -78,7 +78,6 @@ final class ClientTracesTest {
         return KvClient.builder()
                 .endpoints(endpoints)
                 .listener(new ClientTraces(telemetry))
-                .numberedWrites(false)
                 .interceptors(reading)
                 .build();
     }
