@@ -90,6 +90,9 @@ final class CurrentBackupTest {
                     .isZero();
             cluster.stop(cut);
             assertThat(save("--data-dir " + directory).err()).contains("name another file");
+            try (EmbeddedCluster wiped = EmbeddedCluster.start(1)) {
+                assertThat(save("--endpoints " + wiped.endpoint(0)).err()).contains("name another file");
+            }
             assertThat(saved().getRevision()).isEqualTo(good.getRevision());
         }
     }

@@ -34,6 +34,11 @@ public final class OutputFile {
         void writeTo(OutputStream out) throws IOException;
     }
 
+    /** Decides whether a file may be replaced by one that is complete, and throws if not. */
+    public interface Check {
+        void require(Path replaced, Path replacement) throws IOException;
+    }
+
     private final Path path;
     /** The standard output stream, if that is the destination; otherwise empty. */
     private final Optional<PrintStream> standard;
@@ -79,6 +84,10 @@ public final class OutputFile {
     }
 
     public void write(Content content) throws IOException {
+ write(content, (replaced, replacement) -> {});
+}
+
+    public void write(Content content, Check check) throws IOException {
         if (standard.isPresent()) {
             stream(content, new Checked(standard.get()));
             return;
@@ -88,7 +97,7 @@ public final class OutputFile {
             throw new IOException(path + " is a folder");
         }
         if (!Files.exists(target) || Files.isRegularFile(target)) {
-            replace(target, content);
+            replace(target, content, check);
             return;
         }
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.WRITE)) {
@@ -118,7 +127,7 @@ public final class OutputFile {
         return target;
     }
 
-    private static void replace(Path target, Content content) throws IOException {
+    private static void replace(Path target, Content content, Check check) throws IOException {
         Path parent = target.toAbsolutePath().getParent();
         if (parent != null && Files.notExists(parent)) {
             throw new NoSuchFileException(parent.toString());
@@ -133,6 +142,7 @@ public final class OutputFile {
                 stream(content, Channels.newOutputStream(channel));
                 channel.force(true);
             }
+            check.require(target, part);
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             PosixFiles.sync(target.resolveSibling("."));
         } finally {

@@ -19,11 +19,7 @@ final class OfflineBackup {
     static void save(Path directory, OutputFile target, Path replaced, Console console) throws IOException {
         try (ProgressIndicator progress = ProgressIndicator.of(console, "reading " + directory);
                 OfflineMemberState member = OfflineMemberState.read(directory, target.workFolder())) {
-            long replacedRevision = revisionOf(replaced);
-            if (replacedRevision > member.revision()) {
-                throw new IOException(replaced + " is a backup of revision " + replacedRevision + ", and " + directory
-                        + " ends at revision " + member.revision() + ": to save that older state, name another file");
-            }
+            ReplacedBackup.requireNotNewer(replaced, member.revision());
             progress.step("saving the backup");
             target.write(out -> member.writeTo(progress.counting(out)));
             console.note("the backup ends at revision " + member.revision() + " and index " + member.lastIndex()
@@ -32,14 +28,6 @@ final class OfflineBackup {
                             : "; this member has no log, so its newest writes may be missing, up to an hour of them"));
             console.note("its last entry is of term " + member.end().term()
                     + ". A higher revision does not make a better copy: \"kv recover\" chooses among members");
-        }
-    }
-
-    private static long revisionOf(Path backup) {
-        try {
-            return BackupReader.check(backup, false).manifest().getRevision();
-        } catch (IOException notABackup) {
-            return 0;
         }
     }
 }

@@ -218,13 +218,20 @@ final class SnapshotSaveCommand extends ClientCommand {
                     progress.step("saving the backup");
                     counted.remaining(remaining);
                 });
-            });
+            }, this::requireNotOlder);
         }
         if (format == FileFormat.lockstep && firstByte == 0) {
             console()
                     .note(from
                             + " has sent etcd's format, which has no stamps, sites or shared prefixes: it is an etcd, or etcd's"
                             + " proxy in front of a member with --snapshot-format etcd");
+        }
+    }
+
+    /** Whoever allows a stale backup has asked for one that may be older. */
+    private void requireNotOlder(Path replaced, Path replacement) throws IOException {
+        if (consistency.equals(Consistency.linearizable())) {
+            ReplacedBackup.requireNotNewer(replaced, replacement);
         }
     }
 
