@@ -281,6 +281,11 @@ final class TwoSitesTest {
             assertThatThrownBy(() -> inTheOutage.get("n/0")).isInstanceOf(DefiniteFailure.class);
             assertThatThrownBy(() -> inTheOutage.put("n/2", "2")).isInstanceOf(ClientException.class);
             assertThat(toB.keys().get("n/2")).isEmpty();
+
+            assertThatThrownBy(toB.sites().promote(false)::join).hasMessageContaining("use --force");
+            assertThat(toB.sites().promote(true).join().revision()).isGreaterThan(1_000_000_000);
+            put(restarted, 3);
+            assertThat(toB.keys().get("n/3")).isPresent();
         }
     }
 

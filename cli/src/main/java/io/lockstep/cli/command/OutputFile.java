@@ -84,8 +84,8 @@ public final class OutputFile {
     }
 
     public void write(Content content) throws IOException {
- write(content, (replaced, replacement) -> {});
-}
+        write(content, (replaced, replacement) -> {});
+    }
 
     public void write(Content content, Check check) throws IOException {
         if (standard.isPresent()) {

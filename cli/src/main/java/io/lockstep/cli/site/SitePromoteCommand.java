@@ -32,8 +32,9 @@ import picocli.CommandLine.Option;
 final class SitePromoteCommand extends SiteRoleCommand {
     @Option(
             names = "--force",
-            description = "Promote even if the source answers, if nothing has arrived from it, or if a full copy is in"
-                    + " progress. An unfinished copy is undone.")
+            description =
+                    "Promote even if the source answers, if nothing has arrived from it, if this site was detached, or if a full copy is in"
+                            + " progress. An unfinished copy is undone.")
     boolean force;
 
     @Option(names = "--yes", description = "Don't ask for confirmation. Without a terminal, the command never asks.")
@@ -46,6 +47,10 @@ final class SitePromoteCommand extends SiteRoleCommand {
     @Override
     void change(KvClient client, OutputBuffer out) {
         SiteView site = new SiteStatusReader(console()).of(client);
+        if (site.status().detached()) {
+            promoteDetached(client, site, out);
+            return;
+        }
         if (site.status().role() == Role.LEADS) {
             requireRelated(site);
             out.line(SitePrinter.line(site));
@@ -76,6 +81,20 @@ final class SitePromoteCommand extends SiteRoleCommand {
         out.line(site.name() + " leads, in epoch " + done.epoch() + ". Its next revision is "
                 + SitePrinter.number(done.revision() + 1) + "; up to " + SitePrinter.number(done.sharedRevision())
                 + " it has the changes of " + site.other());
+    }
+
+    private void promoteDetached(KvClient client, SiteView site, OutputBuffer out) {
+        if (force
+                && !yes
+                && !ConfirmationPrompt.confirm(
+                        "Promote " + site.name() + " with the writes of its drill?", console())) {
+            throw new CommandFailed("nothing was changed");
+        }
+        Promoted done = InterruptibleWait.await(client.sites().promote(force));
+        out.line(
+                site.name() + " leads, in epoch " + done.epoch() + ". Its next revision is "
+                        + SitePrinter.number(done.revision() + 1)
+                        + "; it lacks what its former source wrote since the detach, and that site must not serve clients again");
     }
 
     /**

@@ -3,7 +3,6 @@ package io.lockstep.cli.snapshot;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.OutputFile;
 import io.lockstep.cli.command.ProgressIndicator;
-import io.lockstep.node.datadir.backup.BackupReader;
 import io.lockstep.node.datadir.directory.OfflineMemberState;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -28,8 +28,9 @@ final class ReplacedBackup {
     static void requireNotNewer(Path replaced, long revision) throws IOException {
         long replacedRevision = revisionOf(replaced);
         if (replacedRevision > revision) {
-            throw new IOException(replaced + " is a backup of revision " + replacedRevision + ", and the new one ends at revision " + revision
-                    + ": to save that older state, name another file");
+            throw new IOException(
+                    replaced + " is a backup of revision " + replacedRevision + ", and the new one ends at revision "
+                            + revision + ": to save that older state, name another file");
         }
     }
 
@@ -43,7 +44,8 @@ final class ReplacedBackup {
                 return 0;
             }
             in.skipNBytes(Integer.BYTES); // the version of the layout
-            return BackupManifest.parseFrom(ByteStreams.limit(in, Integer.toUnsignedLong(in.readInt()))).getRevision();
+            return BackupManifest.parseFrom(ByteStreams.limit(in, Integer.toUnsignedLong(in.readInt())))
+                    .getRevision();
         } catch (IOException notABackup) {
             return 0;
         }

@@ -212,13 +212,15 @@ final class SnapshotSaveCommand extends ClientCommand {
         firstByte = -1;
         try (ProgressIndicator progress =
                 ProgressIndicator.of(console(), "waiting for " + from + " to make a backup")) {
-            target.write(stream -> {
-                ProgressIndicator.Counted counted = progress.counting(stream);
-                client.maintenance().snapshot(from, consistency, new FirstByte(counted), remaining -> {
-                    progress.step("saving the backup");
-                    counted.remaining(remaining);
-                });
-            }, this::requireNotOlder);
+            target.write(
+                    stream -> {
+                        ProgressIndicator.Counted counted = progress.counting(stream);
+                        client.maintenance().snapshot(from, consistency, new FirstByte(counted), remaining -> {
+                            progress.step("saving the backup");
+                            counted.remaining(remaining);
+                        });
+                    },
+                    this::requireNotOlder);
         }
         if (format == FileFormat.lockstep && firstByte == 0) {
             console()

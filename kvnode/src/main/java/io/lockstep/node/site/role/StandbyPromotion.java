@@ -42,6 +42,9 @@ public final class StandbyPromotion {
      */
     public CompletableFuture<SetSite> prepare(boolean force, long heardRevision, long deadlineNanos) {
         SiteState here = self.state();
+        if (PromotionRules.endsDrill(here, force)) {
+            return overtake(Site.getDefaultInstance(), here.revision());
+        }
         if (here.leads()) {
             return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
         }

@@ -137,6 +137,22 @@ public final class PromotionRules {
     }
 
     /**
+     * Whether this site is detached, and so must {@linkplain #pause pause} to be promoted. That is the failover if its
+     * source is lost during a drill.
+     *
+     * @throws KvException.Rejected SITE_REFUSED if it is detached, and the promotion is not forced
+     */
+    public static boolean endsDrill(SiteState here, boolean force) {
+        boolean isDetached = here.leads() && CompetingLeaderRules.newest(here).getCause() == Timeline.Cause.DETACH;
+        if (isDetached && !force) {
+            throw RemoteSiteDescriptions.refusal(
+                    "this site was detached, so it has its own writes and can't stop its former source:"
+                            + " make sure that the source stays down, and use --force");
+        }
+        return isDetached;
+    }
+
+    /**
      * Returns the first of the two changes by which a leading site overtakes another one; none if it was made before.
      *
      * @throws KvException.Rejected SITE_REFUSED
