@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmType;
 import io.lockstep.api.AuthGrpc;
@@ -365,8 +369,12 @@ class LostMajorityTest {
         });
         long lastIndex = maintenance.status(StatusRequest.getDefaultInstance()).getRaftIndex();
         assertThat(lastIndex).as("set-up: the write is in the leader's log").isGreaterThan(committed);
+        Metadata stale = new Metadata();
+        stale.put(Metadata.Key.of("lockstep-min-revision", Metadata.ASCII_STRING_MARSHALLER), "1");
+        Channel allowingStale = ClientInterceptors.intercept(
+                nodes.node(leader).channel(), MetadataUtils.newAttachHeadersInterceptor(stale));
         BackupManifest served = BackupReader.check(
-                        BackupRestorerTest.save(nodes.node(leader).channel(), temp.resolve("served.db")), false)
+                        BackupRestorerTest.save(allowingStale, temp.resolve("served.db")), false)
                 .manifest();
         nodes.crash(leader);
         Map<Path, Long> before = files(nodes.directory(leader));
