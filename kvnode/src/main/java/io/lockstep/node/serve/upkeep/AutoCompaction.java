@@ -78,7 +78,9 @@ public final class AutoCompaction {
         inFlight.set(true);
         proposer.compact(revision, Deadlines.after(PROPOSAL_NANOS)).whenComplete((done, failure) -> {
             if (failure == null || isCompacted(failure)) {
-                LOG.info("history is compacted up to revision {}", revision);
+                if (failure == null) { // a revision that a restore has skipped only counts as compacted
+                    LOG.info("history is compacted up to revision {}", revision);
+                }
                 doneTo = revision;
             } else {
                 LOG.warn(
