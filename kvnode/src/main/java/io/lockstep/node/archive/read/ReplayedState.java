@@ -249,9 +249,7 @@ public final class ReplayedState implements Closeable {
     public void writeTo(OutputStream out) throws IOException {
         long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
         long seen = Math.max(revision(), newestRevision);
-        long skipped = seen
-                - revision()
-                + SiteRestoreRules.skippedByForce(seen, member.site().getEpoch(), nowMicros);
+        long skipped = seen - revision() + SiteRestoreRules.skippedByForce(member.site(), seen, nowMicros);
         member.writeTo(
                 out, BackupManifest.newBuilder().setSkippedRevisions(skipped).build());
     }

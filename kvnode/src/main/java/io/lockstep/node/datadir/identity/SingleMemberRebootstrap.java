@@ -260,7 +260,7 @@ final class SingleMemberRebootstrap {
         DataDirectory.create(DataDirEntry.STATE.in(next));
         long skipped = cause == StateRestorer.Cause.FORCED
                 ? SiteRestoreRules.skippedByForce(
-                        old.revision(), old.site().getEpoch(), ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))
+                        old.site(), old.revision(), ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))
                 : 0;
         StateRestorer.make(
                 DataDirEntry.STATE.in(next),

@@ -321,7 +321,7 @@ public final class ClusterRecovery implements AutoCloseable {
             CopyReport.Kind kind = selector.best().getKind();
             long start = kind == CopyReport.Kind.BACKUP || kind == CopyReport.Kind.ETCD
                     ? SiteRestoreRules.startOfRestore(site, seen, now.toEpochMilli())
-                    : seen + SiteRestoreRules.skippedByForce(seen, site.getEpoch(), nowMicros);
+                    : seen + SiteRestoreRules.skippedByForce(site, seen, nowMicros);
             plan.setSkippedRevisions(start - selector.best().getRevision());
         }
         return plan.build();

@@ -56,17 +56,24 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
     }
 
     /**
-     * Returns the revision at which a promoted site continues. Soon after a restore, the site is still ahead of its epoch.
-     * It then keeps the restore's offset from the clock, so that a second restore starts above it.
+     * Returns the revision at which a promoted site continues.
      *
      * @param seen the newest revision that any site is known to have used
      */
     public static long startOfPromotion(SiteRecord site, long seen, long epoch, long nowMillis) {
-        long byEpoch = startAbove(seen, REVISIONS_PER_EPOCH, epoch, micros(nowMillis));
+        return startAfterRestores(site, seen, REVISIONS_PER_EPOCH, epoch, micros(nowMillis));
+    }
+
+    /**
+     * Like {@link #startAbove}. But for some hours after a restore, a site is ahead of its epoch. It then keeps the
+     * restore's offset from the clock instead of adding the margin, so that a second restore starts above it.
+     */
+    private static long startAfterRestores(SiteRecord site, long seen, long margin, long epoch, long nowMicros) {
+        long byEpoch = startAbove(seen, margin, epoch, nowMicros);
         return offsets(site.getTimelinesList().stream()
                         .filter(timeline -> timeline.getCause() == Timeline.Cause.RESTORE))
-                .filter(offset -> offset >= UNKNOWN_EPOCHS * REVISIONS_PER_EPOCH)
-                .map(offset -> micros(nowMillis) + offset)
+                .filter(offset -> offset > (epoch + 1) * REVISIONS_PER_EPOCH)
+                .map(offset -> nowMicros + offset)
                 .filter(byRestore -> byRestore > seen && byRestore < byEpoch)
                 .max()
                 .orElse(byEpoch);
@@ -87,8 +94,8 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
      * Returns how many revisions a forced new cluster skips, because clients may have seen revisions that it lacks. As
      * with promotions, a cluster that is forced later starts above every revision that this one has written.
      */
-    public static long skippedByForce(long revision, long epoch, long nowMicros) {
-        return startAbove(revision, MIN_SKIPPED, epoch, nowMicros) - revision;
+    public static long skippedByForce(SiteRecord site, long revision, long nowMicros) {
+        return startAfterRestores(site, revision, MIN_SKIPPED, site.getEpoch(), nowMicros) - revision;
     }
 
     /**

@@ -42,13 +42,13 @@ final class PromotionRulesTest {
     }
 
     @Test
-    void promotion_betweenTwoRestoresOfOneBackup_startsBetweenThem() {
+    void promotionOrRecovery_betweenTwoRestoresOfOneBackup_startsBetweenThem() {
         SiteRecord backup = SiteRecord.getDefaultInstance();
         long first = SiteRestoreRules.startOfRestore(backup, 10, START_MILLIS);
         SiteRecord restored = SiteRecord.newBuilder()
                 .addTimelines(Timeline.newBuilder()
                         .setCause(Timeline.Cause.RESTORE)
-                        .setStartedMillis(START_MILLIS)
+                        .setStartedMillis(START_MILLIS + 500) // "kv recover" jumps before the cluster starts
                         .setFirstRevision(first + 1))
                 .build();
         SiteState standby = new SiteState(
@@ -66,10 +66,12 @@ final class PromotionRulesTest {
                             .getLead()
                             .getSkippedRevisions();
 
-            assertThat(promoted)
-                    .isBetween(
-                            first + 1_000_000,
-                            SiteRestoreRules.startOfRestore(backup, 10, nowMillis + 2_000) - 1_000_000);
+            long recovered = standby.revision()
+                    + SiteRestoreRules.skippedByForce(restored, standby.revision(), nowMillis * 1_000);
+
+            long second = SiteRestoreRules.startOfRestore(backup, 10, nowMillis + 2_000);
+            assertThat(List.of(promoted, recovered))
+                    .allSatisfy(start -> assertThat(start).isBetween(first + 1_000_000, second - 1_000_000));
         }
     }
 
@@ -90,7 +92,9 @@ final class PromotionRulesTest {
         long shared = promoted(10, 0, START_MILLIS);
         for (int minutes = 0; minutes < 60; minutes++) {
             long nowMillis = START_MILLIS + minutes * MINUTE_MILLIS;
-            long recovered = shared + SiteRestoreRules.skippedByForce(shared, 1, nowMillis * 1_000);
+            long recovered = shared
+                    + SiteRestoreRules.skippedByForce(
+                            SiteRecord.newBuilder().setEpoch(1).build(), shared, nowMillis * 1_000);
 
             assertThat(recovered).isGreaterThanOrEqualTo(shared + 100_000_000);
             assertThat(promoted(shared, 1, nowMillis + MINUTE_MILLIS)).isGreaterThan(recovered + 100_000_000);
