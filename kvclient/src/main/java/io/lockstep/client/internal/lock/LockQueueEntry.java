@@ -209,7 +209,10 @@ public final class LockQueueEntry {
      * key.
      */
     public CompletableFuture<Void> leave() {
-        return leave(() -> created == 0 || sharesKey || steps.mayStillArrive());
+        return leave(() -> {
+            mayComeBack |= steps.mayStillArrive();
+            return created == 0 || sharesKey || mayComeBack;
+        });
     }
 
     /** @param ownsNewerKey whether this client may have created the key again since this entry saw it */
