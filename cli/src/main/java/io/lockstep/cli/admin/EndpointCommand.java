@@ -260,7 +260,8 @@ public abstract sealed class EndpointCommand extends ClientCommand {
                             .exceptionally(error -> StatusResponse.getDefaultInstance()))
                     .thenApply(status -> status.getErrorsList().stream()
                             .filter(error -> error.contains(ALARM))
-                            .map(error -> error.substring(error.indexOf(ALARM) + ALARM.length()))
+                            .map(error -> error.substring(error.indexOf(ALARM) + ALARM.length())
+                                            .strip() + " ")
                             .distinct()
                             .collect(Collectors.joining()))
                     .thenApply(alarms -> alarms.isEmpty() ? "" : "Active Alarm(s): " + alarms);
