@@ -7,6 +7,7 @@ import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Place;
+import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.timeline.TermIdLists;
 import java.util.Objects;
@@ -34,6 +35,15 @@ record ReplicationContext(
                 && SiteRecords.followedTimeline(now) == timeline()
                 && SiteRecords.followedTermIds(now).isEmpty() == (termIdOf(Long.MAX_VALUE) == 0)
                 && (record.getCopyFirst() || !now.getCopyFirst());
+    }
+
+    /** A refusal by the source may be what has changed its stored protection, so that does not make the refusal obsolete. */
+    boolean differsAtMostInProtection(SiteRecord now) {
+        Site.Builder source = now.getSource().toBuilder().clearProtection();
+        if (record.getSource().hasProtection()) {
+            source.setProtection(record.getSource().getProtection());
+        }
+        return isCurrent(now.toBuilder().setSource(source).build());
     }
 
     /** Returns the newest timeline that this site knew when the attempt began. Each command carries it. */

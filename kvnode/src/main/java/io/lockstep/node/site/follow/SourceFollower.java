@@ -165,7 +165,7 @@ public final class SourceFollower implements AutoCloseable {
         ReplicationContext fresh = new ReplicationContext(here, source, record, new LeaseTtlCache(source), silence);
         boolean isSame = context != null && context.isCurrent(record);
         copyNext &= isSame;
-        problem = isSame ? problem : "";
+        problem = context != null && context.differsAtMostInProtection(record) ? problem : "";
         context = fresh;
         if (copyNext || record.getCopyFirst() || record.getCopiedRevision() != 0) {
             keep(null);
