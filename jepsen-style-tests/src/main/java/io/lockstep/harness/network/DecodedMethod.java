@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 
 /** The message types of a method that works on keys or leases. Other methods, such as a log-in, are never decoded. */
 record DecodedMethod(Message request, Message answer) {
-    private static final ByteString SAMPLE = ByteString.copyFromUtf8("{\"header\":{\"revision\":1},\"key\":\"aw==\"}");
+    /** Valid as any message. A transaction and a watch may have unknown fields only next to the last two. */
+    private static final ByteString SAMPLE = ByteString.copyFromUtf8(
+            "{\"header\":{\"revision\":1},\"key\":\"aw==\",\"compare\":[],\"create_request\":{}}");
+
     private static final Pattern GATEWAY_PATH =
             Pattern.compile("/v3(beta)?/(watch|(kv|lease|lock|election|writes)/.*)");
 
