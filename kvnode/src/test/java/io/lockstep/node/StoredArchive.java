@@ -54,7 +54,7 @@ final class StoredArchive {
                             .setTtl(3600)
                             .build());
             StoredMembers.change(node.channel());
-            Files.writeString(folder.resolve("archive.hash"), String.valueOf(StoredDataTest.hash(node.channel())));
+            Files.writeString(folder.resolve("archive.hash"), String.valueOf(StoredDataTest.hash(node.channel(), 0)));
         }
     }
 

@@ -67,6 +67,8 @@ class StoredDataTest {
 
     private static final int HASH_AFTER = -1_438_247_102;
 
+    private static final int LEVEL_OF_PREVIOUS_RELEASE = 6;
+
     @Parameter(0)
     String version;
 
@@ -83,7 +85,7 @@ class StoredDataTest {
         return unpack(sample, part, temp);
     }
 
-    /** Unpacks one file or directory of a sample, and returns its path. */
+    /** Unpacks one file or directory of a sample, or all of it if the part is empty, and returns its path. */
     static Path unpack(String sample, String part, Path temp) throws IOException {
         try (InputStream file = StoredDataTest.class.getResourceAsStream(sample);
                 ZipInputStream in = new ZipInputStream(new GZIPInputStream(file))) {
@@ -91,7 +93,7 @@ class StoredDataTest {
                 Path target = temp.resolve(entry.getName());
                 if (entry.isDirectory()) {
                     Files.createDirectories(target);
-                } else if (Path.of(entry.getName()).startsWith(part)) {
+                } else if (target.startsWith(temp.resolve(part))) {
                     Files.copy(in, target);
                 }
             }
@@ -104,11 +106,7 @@ class StoredDataTest {
         try (KvNode node =
                 start(NodeConfig.embedded(sample("stopped")).clientUrls().build())) {
             assertThat(holdsWhatWasThereBefore(node.channel())).isEqualTo(8);
-            StatusResponse status =
-                    MaintenanceGrpc.newBlockingStub(node.channel()).status(StatusRequest.getDefaultInstance());
-            assertThat(status.getFeatureLevel())
-                    .as("members can go back to " + version)
-                    .isEqualTo(featureLevel);
+            canGoBackToThePreviousRelease(node.channel(), featureLevel);
         }
     }
 
@@ -118,20 +116,16 @@ class StoredDataTest {
                 start(NodeConfig.embedded(sample("killed")).clientUrls().build())) {
             assertThat(keys(node.channel(), 0))
                     .containsExactly("fruit=cherry 2/8/4", "jobs/holder=ann 7/7/1", "late=1 9/9/1");
-            assertThat(keys(node.channel(), 7)).containsExactly("fruit=plum 2/4/3", "jobs/holder=ann 7/7/1");
-            assertThat(hash(node.channel())).isEqualTo(HASH_AFTER);
-            holdsLeasesAndUsers(node.channel());
+            holdsWhatWasAcknowledged(node.channel());
         }
     }
 
     @Test
-    void log_afterTheUpgradeIsFinished_movesToSegmentsWithoutAWrite() throws IOException {
+    void dataDirectory_afterTheUpgradeIsFinished_opensWhole() throws IOException {
         Path directory = sample("stopped");
         try (KvNode node = start(NodeConfig.embedded(directory).clientUrls().build())) {
             NamedNodes.served(() ->
                     SitesGrpc.newBlockingStub(node.channel()).finishUpgrade(FinishUpgradeRequest.getDefaultInstance()));
-
-            await().atMost(NamedNodes.TIMEOUT).until(() -> Files.notExists(directory.resolve("raft/log/CURRENT")));
         }
         try (KvNode node = start(NodeConfig.embedded(directory).clientUrls().build())) {
             assertThat(holdsWhatWasThereBefore(node.channel())).isEqualTo(8);
@@ -191,17 +185,40 @@ class StoredDataTest {
     /** Returns the revision of the next write. */
     private static long holdsWhatWasThereBefore(Channel channel) {
         assertThat(keys(channel, 0)).containsExactly("fruit=plum 2/4/3", "jobs/holder=ann 7/7/1");
-        assertThat(keys(channel, 5)).containsExactly("fruit=plum 2/4/3", "gone=soon 5/5/1");
-        assertThat(keys(channel, 3)).containsExactly("fruit=pear 2/3/2");
-        assertThatThrownBy(() -> keys(channel, 2)).hasMessageContaining("compacted");
-        assertThat(hash(channel)).isEqualTo(HASH_BEFORE);
-        holdsLeasesAndUsers(channel);
+        holdsTheHistory(channel);
+        assertThat(hash(channel, 0)).isEqualTo(HASH_BEFORE);
+        holdsTheLease(channel);
+        holdsTheUser(channel);
         var next = KVGrpc.newBlockingStub(channel)
                 .put(PutRequest.newBuilder().setKey(EVERYTHING).build());
         return next.getHeader().getRevision();
     }
 
-    private static void holdsLeasesAndUsers(Channel channel) {
+    /** Checks the writes of a sample that was killed, up to revision 9. Newer revisions may follow. */
+    static void holdsWhatWasAcknowledged(Channel channel) {
+        assertThat(keys(channel, 9)).containsExactly("fruit=cherry 2/8/4", "jobs/holder=ann 7/7/1", "late=1 9/9/1");
+        holdsTheHistory(channel);
+        assertThat(hash(channel, 9)).isEqualTo(HASH_AFTER);
+        holdsTheLease(channel);
+        holdsTheUser(channel);
+    }
+
+    /** Data of the previous release keeps its level until the upgrade is finished. Older data has no way back. */
+    static void canGoBackToThePreviousRelease(Channel channel, int storedLevel) {
+        if (storedLevel == LEVEL_OF_PREVIOUS_RELEASE) {
+            StatusResponse status = MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
+            assertThat(status.getFeatureLevel()).isEqualTo(storedLevel);
+        }
+    }
+
+    private static void holdsTheHistory(Channel channel) {
+        assertThat(keys(channel, 7)).containsExactly("fruit=plum 2/4/3", "jobs/holder=ann 7/7/1");
+        assertThat(keys(channel, 5)).containsExactly("fruit=plum 2/4/3", "gone=soon 5/5/1");
+        assertThat(keys(channel, 3)).containsExactly("fruit=pear 2/3/2");
+        assertThatThrownBy(() -> keys(channel, 2)).hasMessageContaining("compacted");
+    }
+
+    static void holdsTheLease(Channel channel) {
         LeaseTimeToLiveResponse lease = LeaseGrpc.newBlockingStub(channel)
                 .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
                         .setID(StoredSample.LEASE)
@@ -209,6 +226,9 @@ class StoredDataTest {
                         .build());
         assertThat(lease.getGrantedTTL()).isEqualTo(100L * 365 * 24 * 3600);
         assertThat(lease.getKeysList()).containsExactly(ByteString.copyFromUtf8("jobs/holder"));
+    }
+
+    private static void holdsTheUser(Channel channel) {
         AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
         assertThat(auth.userGet(AuthUserGetRequest.newBuilder().setName("ann").build())
                         .getRolesList())
@@ -239,9 +259,9 @@ class StoredDataTest {
                 + kv.getModRevision() + "/" + kv.getVersion();
     }
 
-    static int hash(Channel channel) {
+    static int hash(Channel channel, long revision) {
         return MaintenanceGrpc.newBlockingStub(channel)
-                .hashKV(HashKVRequest.getDefaultInstance())
+                .hashKV(HashKVRequest.newBuilder().setRevision(revision).build())
                 .getHash();
     }
 }

@@ -3,8 +3,6 @@ package io.lockstep.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.api.StatusRequest;
 import io.lockstep.proto.write.BatchRequest;
 import io.lockstep.proto.write.BatchResponse;
 import io.lockstep.proto.write.WritesGrpc;
@@ -43,7 +41,7 @@ class StoredSitesTest {
     Path temp;
 
     @Test
-    void sharingSites_whenHealed_exchangeWhatWasPendingAndKeepTheirConflictAndLevel() throws IOException {
+    void sharingSites_whenHealed_exchangeWhatWasPendingAndKeepTheirConflict() throws IOException {
         try (KvNode a = StoredSites.start(part("site-a"));
                 KvNode b = StoredSites.start(part("site-b"))) {
             assertThat(keys(a)).containsExactly("carts/ada=pen", "carts/bob=ink", "carts/eve=cup");
@@ -57,10 +55,7 @@ class StoredSitesTest {
                                 .filteredOn(key -> key.startsWith("carts/"))
                                 .containsExactly("carts/ada=pen", "carts/eve=cup"));
                 assertThat(StoredSites.conflicts(site)).isEqualTo(CONFLICT);
-                assertThat(MaintenanceGrpc.newBlockingStub(site.channel())
-                                .status(StatusRequest.getDefaultInstance())
-                                .getFeatureLevel())
-                        .isEqualTo(featureLevel);
+                StoredDataTest.canGoBackToThePreviousRelease(site.channel(), featureLevel);
             }
         }
     }
