@@ -53,8 +53,7 @@ final class StoredSample {
         }
         copy(data, folder.resolve("stopped"));
         KvNode node = start(data);
-        put(node.channel(), "fruit", "cherry", 0);
-        put(node.channel(), "late", "1", 0);
+        writeMore(node.channel());
         node.faults().crash();
         copy(data, folder.resolve("killed"));
         StoredSites.write(folder);
@@ -76,7 +75,8 @@ final class StoredSample {
         return node;
     }
 
-    private static void write(Channel channel) {
+    /** Writes keys with a history, a lease and a user, up to revision 7. */
+    static void write(Channel channel) {
         for (String fruit : List.of("apple", "pear", "plum")) {
             put(channel, "fruit", fruit, 0);
         }
@@ -96,6 +96,12 @@ final class StoredSample {
                         .setPhysical(true)
                         .build());
         users(AuthGrpc.newBlockingStub(channel));
+    }
+
+    /** Writes the revisions 8 and 9. */
+    static void writeMore(Channel channel) {
+        put(channel, "fruit", "cherry", 0);
+        put(channel, "late", "1", 0);
     }
 
     private static void users(AuthGrpc.AuthBlockingStub auth) {
@@ -152,18 +158,22 @@ final class StoredSample {
         }
     }
 
-    /** Without RocksDB's own logs and notes of its options, which nobody reads, and which would be most of it. */
+    /**
+     * Without RocksDB's own logs and notes of its options, which nobody reads, and which would be most of it. A
+     * snapshot keeps them, because it has a checksum of each file.
+     */
     private static List<Path> tree(Path root) throws IOException {
         try (Stream<Path> tree = Files.walk(root)) {
-            return tree.filter(path ->
-                            !path.getFileName().toString().matches("LOG.*|OPTIONS-.*|LOCK") || Files.isDirectory(path))
+            return tree.filter(path -> !path.getFileName().toString().matches("LOG.*|OPTIONS-.*|LOCK")
+                            || Files.isDirectory(path)
+                            || path.toString().contains("raft/snapshot"))
                     .sorted()
                     .toList();
         }
     }
 
     /** Stored in the archive and compressed as a whole: most files are small and alike. */
-    private static void pack(Path folder, List<String> parts, Path file) throws IOException {
+    static void pack(Path folder, List<String> parts, Path file) throws IOException {
         try (ZipOutputStream out = new ZipOutputStream(new GZIPOutputStream(Files.newOutputStream(file)))) {
             out.setMethod(ZipOutputStream.STORED);
             for (String part : parts) {
