@@ -92,7 +92,7 @@ class StoredClustersTest {
                 MEMBERS.stream().filter(name -> !name.equals(missing)).toList();
         majority.forEach(this::startMember);
         nodes.put(majority.get(0), "new");
-        StoredDataTest.holdsWhatWasAcknowledged(channel(majority.get(1)));
+        assertWhole(majority.get(1));
 
         startMember(missing);
 
@@ -188,17 +188,28 @@ class StoredClustersTest {
             assertThat(served(() -> StoredDataTest.keys(channel(name), 0)))
                     .as(name)
                     .isEqualTo(keys);
-            // A member of a loaded machine may be without a leader for a moment.
-            await(name)
-                    .atMost(TIMEOUT)
-                    .ignoreExceptions()
-                    .untilAsserted(() -> StoredDataTest.holdsWhatWasAcknowledged(channel(name)));
+            assertWhole(name);
         }
     }
 
+    /** Retries, because a cluster on a loaded machine may be without a leader for a moment. */
+    private void assertWhole(String name) {
+        await(name)
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> StoredDataTest.holdsWhatWasAcknowledged(channel(name)));
+    }
+
+    /** Restarts the member first, so that what it has stored since it joined is read again. */
     private void assertCountsForTheMajority(String name, String other) {
-        nodes.crash(other);
+        List<String> before = nodes.keys(name);
+        nodes.crash(name, other);
+        startMember(name);
         nodes.put(name, "without " + other);
-        assertThat(nodes.keys(name)).contains("without " + other);
+        assertThat(nodes.keys(name))
+                .containsAll(before)
+                .endsWith("without " + other)
+                .hasSize(before.size() + 1);
+        assertWhole(name);
     }
 }
