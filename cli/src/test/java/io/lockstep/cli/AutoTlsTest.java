@@ -83,7 +83,11 @@ class AutoTlsTest {
                         .nativeTransport(false)
                         .timeout(TIMEOUT)
                         .build()) {
-                    assertThat(withoutEpoll.status(Endpoint.parse(plain)).get()).isNotNull();
+                    assertThat(withoutEpoll
+                                    .maintenance()
+                                    .status(Endpoint.parse(plain))
+                                    .get())
+                            .isNotNull();
                 }
             }
         }

@@ -43,16 +43,16 @@ final class CheckPerfTest {
     }
 
     private static long keys() {
-        return client.sync()
-                .get(
+        return client.keys()
+                .read(
                         RawArgumentBytes.of(PREFIX),
                         GetOptions.DEFAULT.withPrefix().countOnly())
-                .getCount();
+                .count();
     }
 
     @Test
     void perf_aShortTime_tellsFourVerdictsAndLeavesNoKeys() {
-        long before = client.sync().get("any").getHeader().getRevision();
+        long before = client.keys().read("any").served().revision();
 
         KvRun.Result result = kv.run("check", "perf", "--duration", "2s");
 
@@ -67,7 +67,7 @@ final class CheckPerfTest {
         assertThat(result.exitCode()).isEqualTo(passes ? 0 : 1);
         assertThat(keys()).isZero();
         // Each write and the final deletion make one revision, and the load is at most 150 writes a second.
-        assertThat(client.sync().get("any").getHeader().getRevision() - before).isBetween(2L, 2 * 150 + 2L);
+        assertThat(client.keys().read("any").served().revision() - before).isBetween(2L, 2 * 150 + 2L);
     }
 
     @Test
@@ -84,7 +84,7 @@ final class CheckPerfTest {
 
     @Test
     void perf_keysAreThereBefore_isRefusedAndKeepsThem() {
-        client.sync().put(PREFIX + "mine", "dear");
+        client.keys().put(PREFIX + "mine", "dear");
 
         KvRun.Result result = kv.run("check", "perf");
 

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.cli.usage.RawArgumentBytes;
@@ -72,16 +73,28 @@ final class KeyToolsTest {
     private static long put(String key, String value, long lease) {
         PutRequest.Builder put =
                 PutRequest.newBuilder().setKey(RawArgumentBytes.of(key)).setValue(RawArgumentBytes.of(value));
-        return client.sync().put(put.setLease(lease).build()).getHeader().getRevision();
+        return client.raw().put(put.setLease(lease).build()).join().getHeader().getRevision();
     }
 
     private static long delete(String key) {
-        return client.delete(key).join().getHeader().getRevision();
+        return delete(KeyRange.single(key));
+    }
+
+    private static long delete(KeyRange range) {
+        return client.raw()
+                .delete(DeleteRangeRequest.newBuilder()
+                        .setKey(range.key())
+                        .setRangeEnd(range.end())
+                        .build())
+                .join()
+                .getHeader()
+                .getRevision();
     }
 
     private static List<KeyValue> keys(String prefix) {
-        return client.sync()
-                .get(RawArgumentBytes.of(prefix), GetOptions.DEFAULT.withPrefix())
+        return client.raw()
+                .range(GetOptions.DEFAULT.withPrefix().toRequest(RawArgumentBytes.of(prefix)))
+                .join()
                 .getKvsList();
     }
 
@@ -167,7 +180,7 @@ final class KeyToolsTest {
         ByteArrayOutputStream compacting = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int from, int length) {
-                client.sync().compact(put("half0", ""), true);
+                client.maintenance().compact(put("half0", ""), true).join();
                 super.write(bytes, from, length);
             }
         };
@@ -206,20 +219,21 @@ final class KeyToolsTest {
 
     @Test
     void import_keysWithALease_keepItOrShareANewOne() {
-        long lease = client.sync().grantLease(3600, 0).getID();
+        long lease = client.leases().grant(3600, 0).join().getID();
         put("leased/a", "1", lease);
         put("leased/b", "2", lease);
         String file = out(kv.run("export", "leased/"));
-        client.delete(KeyRange.prefix("leased/")).join();
+        client.keys().delete(KeyRange.prefix("leased/"));
 
         assertThat(out(kv.runWithInput(file, "import"))).contains("2 end with their leases");
         assertThat(keys("leased/")).map(KeyValue::getLease).containsExactly(lease, lease);
 
-        client.sync().revokeLease(lease);
+        client.leases().revoke(lease).join();
         out(kv.runWithInput(file, "import"));
         long fresh = keys("leased/").get(0).getLease();
         assertThat(fresh).isNotIn(0L, lease).isEqualTo(keys("leased/").get(1).getLease());
-        assertThat(client.sync().leaseTimeToLive(fresh, false).getGrantedTTL()).isEqualTo(3600);
+        assertThat(client.leases().timeToLive(fresh, false).join().getGrantedTTL())
+                .isEqualTo(3600);
     }
 
     @Test
@@ -241,7 +255,7 @@ final class KeyToolsTest {
                 ("\ufeff" + plain).getBytes(UTF_16BE),
                 plain.replace('\n', '\r').getBytes(UTF_8),
                 plain.replace(",", ",\n  ").replace(":", ": ").strip().getBytes(UTF_8))) {
-            client.delete(KeyRange.prefix("saved/")).join();
+            client.keys().delete(KeyRange.prefix("saved/"));
             Files.write(folder.resolve("saved.jsonl"), saved);
 
             out(kv.run("import", "saved.jsonl"));
@@ -316,8 +330,7 @@ final class KeyToolsTest {
         for (int i = 0; i < 1_200; i++) {
             put(longKey + i, "");
         }
-        long deletion =
-                client.delete(KeyRange.prefix("huge/")).join().getHeader().getRevision();
+        long deletion = delete(KeyRange.prefix("huge/"));
         put("huge/later", "v");
 
         assertThat(kv.run("history", "huge/", "--prefix", "--since", "" + deletion)
@@ -349,14 +362,14 @@ final class KeyToolsTest {
                         + ",\"type\":\"PUT\",\"key\":\"life\",\"value\":\"three\",\"version\":1,\"time\":\"20")
                 .endsWith("\",\"author\":\"client 127.0.0.1\"}\n");
 
-        client.sync().compact(compacted, true);
+        client.maintenance().compact(compacted, true).join();
         KvRun.Result shortened = kv.run("history", "life", "--rev", "" + (again - 1));
         assertThat(out(shortened)).isEqualTo(rest);
         assertThat(shortened.err()).contains("before revision " + compacted + " are compacted");
         assertThat(kv.run("history", "life", "--since", "" + kept).exitCode()).isOne();
         assertThat(out(kv.run("history", "life", "--since", "" + again))).isEqualTo(again + "\tPUT\tthree\n");
 
-        client.sync().compact(again, true);
+        client.maintenance().compact(again, true).join();
         assertThat(out(kv.run("history", "life"))).isEqualTo(again + "\tPUT\tthree\n");
     }
 }

@@ -36,7 +36,7 @@ class LongListTest {
                         .endpoints(cluster.endpoint(0))
                         .timeout(Duration.ofSeconds(60))
                         .build()) {
-            client.sync()
+            client.keys()
                     .commit(Txn.of(keys.stream().map(key -> Op.put(key, VALUE)).toArray(Op[]::new)));
 
             assertThat(get(cluster, "simple").replace(VALUE, "value"))

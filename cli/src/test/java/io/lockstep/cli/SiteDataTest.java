@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.PutOptions;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ final class SiteDataTest {
     }
 
     private static long put(KvClient site, String key, String value) {
-        return site.sync().put(key, value).getHeader().getRevision();
+        return site.keys().put(key, value).revision().orElseThrow();
     }
 
     private KvRun.Result kv(String... words) {
@@ -75,18 +76,18 @@ final class SiteDataTest {
     void verify_namesWhatDiffers_alsoWhereOnlyOneSiteIsCompacted() {
         assertThat(kv("site", "verify", "--other-endpoints", other).out())
                 .isEqualTo(one + " and " + other + " are equal at revision 701, by their hashes\n");
-        sites.get(0).compact(300, true).join();
+        sites.get(0).maintenance().compact(300, true).join();
         KvRun.Result equal = kv("site", "verify", "--other-endpoints", other);
         assertThat(equal.exitCode()).isZero();
         assertThat(equal.out()).endsWith("are equal at revision 701: 700 keys compared\n");
 
         put(sites.get(0), "key/1", "x");
         put(sites.get(1), "key/1", "y");
-        sites.get(0).sync().delete("key/699");
-        sites.get(1).sync().delete("key/698");
+        sites.get(0).keys().delete("key/699");
+        sites.get(1).keys().delete("key/698");
         PutRequest leased = putRequest("key/2", "value");
-        sites.get(0).put(leased).join();
-        sites.get(1).put(leased.toBuilder().setLease(77).build()).join();
+        sites.get(0).raw().put(leased).join();
+        sites.get(1).raw().put(leased.toBuilder().setLease(77).build()).join();
         KvRun.Result differs = kv("site", "verify", "--other-endpoints", other);
 
         assertThat(differs.exitCode()).isEqualTo(1);
@@ -105,10 +106,11 @@ final class SiteDataTest {
         put(sites.get(1), "key/0", "shared");
         put(old, "key/1", "first");
         put(old, "key/1", "second");
-        old.sync().delete("key/2");
+        old.keys().delete("key/2");
         put(old, "new", "\n<");
         ByteString noText = ByteString.copyFrom(new byte[] {(byte) 0xff});
-        long last = old.put(noText, noText).join().getHeader().getRevision();
+        long last =
+                old.keys().put(noText, noText, PutOptions.DEFAULT).revision().orElseThrow();
         put(sites.get(1), "key/3", "of the site that leads");
 
         KvRun.Result lost = kv("site", "lost", "--since", Long.toString(shared));
@@ -123,7 +125,7 @@ final class SiteDataTest {
                         "{\"revision\":706,\"type\":\"PUT\",\"key\":\"new\",\"value\":\"\\n\\u003c\"}",
                         "{\"revision\":707,\"type\":\"PUT\",\"key_base64\":\"/w==\",\"value_base64\":\"/w==\"}");
 
-        old.compact(last - 1, true).join();
+        old.maintenance().compact(last - 1, true).join();
         KvRun.Result alone = kv("site", "lost", "--since", Long.toString(shared));
         KvRun.Result compared = kv("site", "lost", "--since", Long.toString(shared), "--other-endpoints", other);
 

@@ -116,7 +116,8 @@ class ThroughEtcdsProxyTest {
                 .setSerializable(true);
 
         try (KvClient client = KvClient.builder().endpoints(proxyEndpoint).build()) {
-            assertThat(client.range(read.setMinRevision(revision).build())
+            assertThat(client.raw()
+                            .range(read.setMinRevision(revision).build())
                             .join()
                             .getKvs(0)
                             .getValue()

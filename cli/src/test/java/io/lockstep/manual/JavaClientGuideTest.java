@@ -50,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The manual's examples of the Java client compile, use nothing that is deprecated, and run. The pages on Spring and on
+ * The manual's examples of the Java client compile and run. The pages on Spring and on
  * embedding have their own tests.
  */
 @Tag("full")

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.lockstep.fixtures.Requests;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.EmbeddedConfig;
@@ -52,6 +53,17 @@ final class AfterARestoreTest {
         keys = client.keys();
     }
 
+    /** Without numbers, the writes that must happen once use idempotency keys. */
+    private void useIdempotencyKeys() {
+        client.close();
+        client = KvClient.builder()
+                .endpoints(url)
+                .timeout(TIMEOUT)
+                .numberedWrites(false)
+                .build();
+        keys = client.keys();
+    }
+
     private void startNode(String name) {
         node = KvNode.start(NodeConfig.embedded(folder.resolve(name))
                 .memberOf("n", peers, name)
@@ -95,9 +107,10 @@ final class AfterARestoreTest {
 
     @Test
     void writesThatHappenOnce_whoseMarksWentBack_areStored() throws IOException {
+        useIdempotencyKeys();
         Runnable addToEach = () -> {
             keys.queue("q").add("item");
-            keys.counter("counter").add(1);
+            keys.add("counter", 1);
             keys.update("text", text -> Optional.of(text.orElse("") + "x"));
         };
         addToEach.run();
@@ -114,10 +127,13 @@ final class AfterARestoreTest {
 
     @Test
     void counter_whoseKeysWereImportedAgain_losesNoAddition() {
-        keys.counter("counter").add(1);
-        keys.list("counter").forEach(key -> keys.put(key.key(), key.value()));
+        useIdempotencyKeys();
+        keys.add("counter", 1);
+        var stored = client.raw().range(Requests.everything()).join().getKvsList();
+        assertThat(stored).as("the counter and its idempotency key").hasSize(2);
+        stored.forEach(key -> keys.put(key.getKey(), key.getValue(), PutOptions.DEFAULT));
 
-        assertThat(keys.counter("counter").add(1)).isEqualTo(2);
+        assertThat(keys.add("counter", 1)).isEqualTo(2);
         assertThat(keys.get("counter")).contains("2");
     }
 

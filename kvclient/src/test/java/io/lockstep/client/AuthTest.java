@@ -49,7 +49,7 @@ class AuthTest {
                 KvClient nobody = KvClient.builder()
                         .endpoints(cluster.endpoints().toArray(String[]::new))
                         .build()) {
-            root.sync().put("before", "auth is off, and the password is of no use");
+            root.keys().put("before", "auth is off, and the password is of no use");
             Auth auth = root.auth();
             done(auth.userAdd("root", "r"));
             done(auth.userGrantRole("root", "root"));
@@ -61,24 +61,24 @@ class AuthTest {
             done(auth.enable());
 
             assertThat(done(auth.status()).getEnabled()).isTrue();
-            ann.sync().put("a/1", "x");
-            assertThat(ann.sync().get("a/1").getCount()).isEqualTo(1);
-            assertThatThrownBy(() -> ann.sync().put("b", "x"))
+            ann.keys().put("a/1", "x");
+            assertThat(ann.keys().read("a/1").count()).isEqualTo(1);
+            assertThatThrownBy(() -> ann.keys().put("b", "x"))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessageContaining("permission denied");
-            assertThatThrownBy(() -> nobody.sync().get("a/1"))
+            assertThatThrownBy(() -> nobody.keys().read("a/1"))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessageContaining("user name is empty");
 
             done(auth.userChangePassword("ann", "p"));
-            ann.sync().put("a/2", "with another token");
+            ann.keys().put("a/2", "with another token");
             done(auth.userChangePassword("ann", "another"));
-            assertThatThrownBy(() -> ann.sync().put("a/3", "x"))
+            assertThatThrownBy(() -> ann.keys().put("a/3", "x"))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessageContaining("authentication failed");
             assertThat(done(auth.userGet("ann")).getRolesList()).containsExactly("letters");
             done(auth.disable());
-            nobody.sync().put("after", "auth is off");
+            nobody.keys().put("after", "auth is off");
         }
     }
 
@@ -92,11 +92,12 @@ class AuthTest {
             done(auth.enable());
             BlockingQueue<String> told = new LinkedBlockingQueue<>();
             try (KvClient first = as(cluster, "root", "r");
-                    Watch watch = first.watch(
-                            WatchCreateRequest.newBuilder()
-                                    .setKey(ByteString.copyFromUtf8("s"))
-                                    .build(),
-                            tells(told));
+                    Watch watch = first.raw()
+                            .watch(
+                                    WatchCreateRequest.newBuilder()
+                                            .setKey(ByteString.copyFromUtf8("s"))
+                                            .build(),
+                                    tells(told));
                     KvClient wrong = as(cluster, "root", "no")) {
                 assertThatThrownBy(() -> wrong.keys().watch(WatchOptions.key("s"), event -> {}, ended -> {}))
                         .hasMessageContaining("authentication failed");
@@ -129,16 +130,16 @@ class AuthTest {
             List<BlockingQueue<String>> watches = Stream.<BlockingQueue<String>>generate(LinkedBlockingQueue::new)
                     .limit(50)
                     .toList();
-            watches.forEach(told -> ann.watch(request, tells(told)));
+            watches.forEach(told -> ann.raw().watch(request, tells(told)));
 
             done(auth.enable());
-            root.sync().put("s", "after auth enable");
+            root.keys().put("s", "after auth enable");
             assertEachIsTold(watches, "after auth enable");
             done(auth.userChangePassword("ann", "p"));
-            root.sync().put("s", "after its tokens have ended");
+            root.keys().put("s", "after its tokens have ended");
             assertEachIsTold(watches, "after its tokens have ended");
             done(auth.userDelete("ann"));
-            root.sync().put("s", "secret");
+            root.keys().put("s", "secret");
             assertEachIsTold(watches, "authentication failed");
         }
     }
@@ -205,7 +206,7 @@ class AuthTest {
     private static void untilTold(KvClient client, BlockingQueue<String> told, String value) throws Exception {
         String heard = null;
         for (int attempt = 0; attempt < 40 && !value.equals(heard); attempt++) {
-            client.sync().put("s", value);
+            client.keys().put("s", value);
             heard = told.poll(1, TimeUnit.SECONDS);
         }
         assertThat(heard).isEqualTo(value);
@@ -247,7 +248,7 @@ class AuthTest {
             done(auth.userGrantRole("ann", "letters"));
             done(auth.enable());
 
-            ann.sync().get("a/n"); // a slow log-in would leave the first attempt of the batch in doubt
+            ann.keys().read("a/n"); // a slow log-in would leave the first attempt of the batch in doubt
             AsyncKeyspace keys = ann.keys().async();
             CompletableFuture<Long> first = keys.add("a/n", 1);
             CompletableFuture<Long> unreadable = keys.add("w/n", 1);

@@ -48,7 +48,7 @@ final class BackPressureTest {
             List<CompletableFuture<?>> puts = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
                 int number = i;
-                puts.add(client.put(KEY, KEY).thenRun(() -> order.add(number)));
+                puts.add(client.keys().async().put(KEY, KEY, PutOptions.DEFAULT).thenRun(() -> order.add(number)));
             }
 
             CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new)).join();
@@ -67,7 +67,9 @@ final class BackPressureTest {
             ByteString large = ByteString.copyFrom(new byte[4_000]);
             CompletableFuture<?>[] puts = new CompletableFuture<?>[2];
             for (int i = 0; i < puts.length; i++) {
-                puts[i] = CompletableFuture.allOf(client.put(KEY, large), client.put(KEY, large));
+                puts[i] = CompletableFuture.allOf(
+                        client.keys().async().put(KEY, large, PutOptions.DEFAULT),
+                        client.keys().async().put(KEY, large, PutOptions.DEFAULT));
             }
 
             CompletableFuture.allOf(puts).join();
@@ -83,9 +85,10 @@ final class BackPressureTest {
                         builder(member, new CallLimits(100, 10_000, 100)).build()) {
             member.delayMillis = 100;
             ByteString large = ByteString.copyFrom(new byte[6_000]);
-            CompletableFuture<?> first = client.put(KEY, large);
-            CompletableFuture<?> second = client.put(KEY, large);
-            CompletableFuture<?> small = client.put(KEY, ByteString.copyFrom(new byte[1]));
+            CompletableFuture<?> first = client.keys().async().put(KEY, large, PutOptions.DEFAULT);
+            CompletableFuture<?> second = client.keys().async().put(KEY, large, PutOptions.DEFAULT);
+            CompletableFuture<?> small =
+                    client.keys().async().put(KEY, ByteString.copyFrom(new byte[1]), PutOptions.DEFAULT);
 
             CompletableFuture.allOf(first, second, small).join();
 
@@ -97,7 +100,7 @@ final class BackPressureTest {
     void call_largerThanTheLimit_goesAlone() {
         try (FakeMember member = new FakeMember();
                 KvClient client = builder(member, new CallLimits(100, 10, 100)).build()) {
-            client.put(KEY, ByteString.copyFrom(new byte[1_000])).join();
+            client.keys().put(KEY, ByteString.copyFrom(new byte[1_000]), PutOptions.DEFAULT);
 
             assertThat(member.applied).hasValue(1);
         }
@@ -110,11 +113,11 @@ final class BackPressureTest {
                         .limits(new CallLimits(1, 1 << 20, 0))
                         .build()) {
             member.next(silenceAfterApplying());
-            CompletableFuture<?> first = client.put(KEY, KEY);
+            CompletableFuture<?> first = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
             await().until(() -> member.applied.get() == 1);
 
             DefiniteFailure refused = catchThrowableOfType(
-                    DefiniteFailure.class, () -> client.sync().put("k", "v"));
+                    DefiniteFailure.class, () -> client.keys().put("k", "v"));
 
             assertThat(refused.code()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
             assertThat(refused.attempts()).isZero();
@@ -128,9 +131,9 @@ final class BackPressureTest {
         try (FakeMember member = new FakeMember();
                 KvClient client = builder(member, new CallLimits(1, 1 << 20, 1)).build()) {
             member.delayMillis = 100;
-            CompletableFuture<?> goes = client.put(KEY, KEY);
-            CompletableFuture<?> waits = client.put(KEY, KEY);
-            CompletableFuture<?> tooMany = client.put(KEY, KEY);
+            CompletableFuture<?> goes = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
+            CompletableFuture<?> waits = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
+            CompletableFuture<?> tooMany = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
 
             assertThatThrownBy(tooMany::join).hasCauseInstanceOf(DefiniteFailure.class);
             CompletableFuture.allOf(goes, waits).join();
@@ -143,12 +146,12 @@ final class BackPressureTest {
                 KvClient client =
                         builder(member, new CallLimits(1, 1 << 20, 10)).build()) {
             member.next(silenceAfterApplying());
-            CompletableFuture<?> first = client.put(KEY, KEY);
+            CompletableFuture<?> first = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
             await().until(() -> member.applied.get() == 1);
 
             DefiniteFailure late = catchThrowableOfType(
                     DefiniteFailure.class,
-                    () -> client.withTimeout(Duration.ofMillis(200)).sync().put("k", "v"));
+                    () -> client.withTimeout(Duration.ofMillis(200)).keys().put("k", "v"));
 
             assertThat(late.code()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
             assertThat(late.attempts()).isZero();
@@ -162,11 +165,11 @@ final class BackPressureTest {
         try (FakeMember member = new FakeMember();
                 KvClient client = builder(member, new CallLimits(1, 1 << 20, 1)).build()) {
             member.delayMillis = 200;
-            CompletableFuture<?> goes = client.put(KEY, KEY);
-            CompletableFuture<?> cancelled = client.put(KEY, KEY);
+            CompletableFuture<?> goes = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
+            CompletableFuture<?> cancelled = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
             cancelled.cancel(false);
 
-            client.put(KEY, KEY).join();
+            client.keys().put(KEY, KEY, PutOptions.DEFAULT);
 
             assertThat(goes).isCompleted();
             assertThat(member.applied).hasValue(2);
@@ -179,11 +182,11 @@ final class BackPressureTest {
                 KvClient client = builder(member, CallLimits.DEFAULT)
                         .retries(new RetryPolicy(20, 20, Duration.ofMillis(20), Duration.ofMillis(500)))
                         .build()) {
-            client.sync().get("connected from here on");
+            client.keys().read("connected from here on");
             member.next(before(TOO_MANY), before(TOO_MANY_AS_A_LIBRARY_SENDS_IT), before(TOO_MANY), before(TOO_MANY));
             long start = System.nanoTime();
 
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
 
             assertThat(member.applied).hasValue(1);
             // Pauses of at least 10, 20, 40 and 80 ms.
@@ -195,13 +198,13 @@ final class BackPressureTest {
     void write_alwaysTooManyRequests_failsDefinitelyBeforeTheDeadline() {
         try (FakeMember member = new FakeMember();
                 KvClient client = builder(member, CallLimits.DEFAULT).build()) {
-            client.sync().get("connected from here on");
+            client.keys().read("connected from here on");
             for (int i = 0; i < 100; i++) {
                 member.next(before(TOO_MANY));
             }
 
             assertThatThrownBy(() ->
-                            client.withTimeout(Duration.ofSeconds(2)).sync().put("k", "v"))
+                            client.withTimeout(Duration.ofSeconds(2)).keys().put("k", "v"))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessage("etcdserver: too many requests");
             assertThat(member.applied).hasValue(0);
@@ -219,7 +222,7 @@ final class BackPressureTest {
             InFlightLimiter limiter = client.caller().balancer().limiter();
             List<CompletableFuture<?>> puts = new ArrayList<>();
             for (int i = 0; i < 64; i++) {
-                puts.add(client.put(KEY, KEY));
+                puts.add(client.keys().async().put(KEY, KEY, PutOptions.DEFAULT));
             }
             CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new)).join();
             assertThat(limiter.allowed())
@@ -228,7 +231,7 @@ final class BackPressureTest {
 
             await().untilAsserted(() -> {
                 CompletableFuture.allOf(IntStream.range(0, 200)
-                                .mapToObj(i -> client.get(KEY))
+                                .mapToObj(i -> client.keys().async().read(KEY, GetOptions.DEFAULT))
                                 .toArray(CompletableFuture[]::new))
                         .join();
                 assertThat(limiter.allowed()).isEqualTo(64);
@@ -241,11 +244,11 @@ final class BackPressureTest {
         try (FakeMember member = new FakeMember()) {
             KvClient client = builder(member, new CallLimits(1, 1 << 20, 100)).build();
             member.next(silenceAfterApplying());
-            CompletableFuture<?> underWay = client.put(KEY, KEY);
+            CompletableFuture<?> underWay = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
             await().until(() -> member.applied.get() == 1);
             List<CompletableFuture<?>> waiting = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
-                waiting.add(client.put(KEY, KEY));
+                waiting.add(client.keys().async().put(KEY, KEY, PutOptions.DEFAULT));
             }
 
             client.close();

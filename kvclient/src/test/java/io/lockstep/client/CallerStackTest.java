@@ -41,7 +41,7 @@ final class CallerStackTest {
                 .hasMessage("etcdserver: permission denied")
                 .hasStackTraceContaining(member.endpoint())
                 .hasStackTraceContaining("saveTheOrder");
-        assertThatThrownBy(() -> saveTheOrder(() -> client.sync().put("k", "v")))
+        assertThatThrownBy(() -> saveTheOrder(() -> client.keys().put("k", "v")))
                 .isExactlyInstanceOf(UnknownOutcome.class)
                 .hasStackTraceContaining("saveTheOrder");
     }

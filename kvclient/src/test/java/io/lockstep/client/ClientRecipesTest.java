@@ -25,7 +25,7 @@ class ClientRecipesTest extends OnThreeNodes {
     private static final Duration SHORT = Duration.ofMillis(300);
     private static final Duration TTL = Duration.ofSeconds(60);
 
-    private final SyncKvClient kv = client.sync();
+    private final Keyspace kv = client.keys();
 
     ClientRecipesTest(EmbeddedCluster cluster) {
         super(cluster);
@@ -41,7 +41,7 @@ class ClientRecipesTest extends OnThreeNodes {
                 Lease other = kv.openLease(TTL)) {
             Lock one = kv.readLock("rw", lease, TIMEOUT);
             Lock two = kv.readLock("rw", other, TIMEOUT);
-            CompletableFuture<Lock> writer = client.locks().writeLock("rw", other, TIMEOUT);
+            CompletableFuture<Lock> writer = client.keys().async().writeLock("rw", other, TIMEOUT);
             await().atMost(TIMEOUT).until(() -> keys("rw/") == 3);
             assertThatThrownBy(() -> kv.readLock("rw", lease, SHORT))
                     .hasMessageContaining("waited behind other callers");
@@ -52,8 +52,8 @@ class ClientRecipesTest extends OnThreeNodes {
             Lock written = writer.join();
 
             assertThat(written.revision()).isGreaterThan(two.revision());
-            assertThat(kv.commit(Txn.when(written.held())).getSucceeded()).isTrue();
-            assertThat(kv.commit(Txn.when(two.held())).getSucceeded()).isFalse();
+            assertThat(kv.commit(Txn.when(written.held())).succeeded()).isTrue();
+            assertThat(kv.commit(Txn.when(two.held())).succeeded()).isFalse();
             assertThatThrownBy(() -> kv.writeLock("rw", lease, SHORT)).isInstanceOf(DefiniteFailure.class);
             written.close();
             kv.readLock("rw", lease, TIMEOUT).close();
@@ -72,7 +72,7 @@ class ClientRecipesTest extends OnThreeNodes {
                         () -> {
                             try (Lock permit = kv.permit("three", 3, lease, TIMEOUT)) {
                                 most.accumulateAndGet(holders.incrementAndGet(), Math::max);
-                                assertThat(kv.commit(Txn.when(permit.held())).getSucceeded())
+                                assertThat(kv.commit(Txn.when(permit.held())).succeeded())
                                         .isTrue();
                                 holders.decrementAndGet();
                             }
@@ -124,7 +124,7 @@ class ClientRecipesTest extends OnThreeNodes {
             Barrier two = kv.barrier("gone", 2);
             assertThatThrownBy(() -> one.enter(lease, SHORT))
                     .hasMessageContaining("the barrier for 2 parties stayed closed");
-            CompletableFuture<Barrier> waiting = client.locks().enter(two, gone, TIMEOUT);
+            CompletableFuture<Barrier> waiting = two.enterAsync(gone, TIMEOUT);
             await().atMost(TIMEOUT).until(() -> keys("gone/party/") == 1);
             assertThat(waiting).isNotDone();
 
@@ -132,7 +132,7 @@ class ClientRecipesTest extends OnThreeNodes {
             waiting.join();
 
             assertThatThrownBy(() -> one.enter(lease, TIMEOUT)).isInstanceOf(IllegalStateException.class);
-            CompletableFuture<Barrier> leaving = client.locks().leave(one, TIMEOUT);
+            CompletableFuture<Barrier> leaving = one.leaveAsync(TIMEOUT);
             await().atMost(TIMEOUT).until(() -> keys("gone/party/") == 1);
             assertThat(leaving).isNotDone();
             gone.close();
@@ -165,9 +165,9 @@ class ClientRecipesTest extends OnThreeNodes {
             Barrier barrier = kv.barrier("dies", 2);
             Lock writer = kv.writeLock("dies", lease, TIMEOUT);
             Lock permit = kv.permit("dies/few", 1, lease, TIMEOUT);
-            CompletableFuture<Lock> reading = client.locks().readLock("dies", lease, TIMEOUT);
-            CompletableFuture<Lock> waiting = client.locks().permit("dies/few", 1, lease, TIMEOUT);
-            CompletableFuture<Barrier> entering = client.locks().enter(kv.barrier("dies", 2), lease, TIMEOUT);
+            CompletableFuture<Lock> reading = client.keys().async().readLock("dies", lease, TIMEOUT);
+            CompletableFuture<Lock> waiting = client.keys().async().permit("dies/few", 1, lease, TIMEOUT);
+            CompletableFuture<Barrier> entering = kv.barrier("dies", 2).enterAsync(lease, TIMEOUT);
             await().atMost(TIMEOUT).until(() -> keys("dies/") == 5);
             cluster.kill(0);
 
@@ -191,7 +191,7 @@ class ClientRecipesTest extends OnThreeNodes {
                         .interceptors(lost)
                         .build();
                 Lease lease = kv.openLease(TTL)) {
-            Barrier barrier = unlucky.sync().barrier("late", 1);
+            Barrier barrier = unlucky.keys().barrier("late", 1);
             barrier.enter(lease, TIMEOUT);
             barrier.leave(TIMEOUT);
             assertThat(lost.lost).hasPositiveValue();
@@ -206,16 +206,16 @@ class ClientRecipesTest extends OnThreeNodes {
     @Test
     void session_thatGetsAPermitOrEnters_seesWhatCameBefore() {
         Session session = client.session();
-        Keyspace keys = session.sync().withPrefix("session/");
+        Keyspace keys = session.keys().withPrefix("session/");
         try (Lease lease = kv.openLease(TTL);
                 Lock permit = keys.permit("few", 2, lease, TIMEOUT)) {
             assertThat(session.token().revision()).isGreaterThanOrEqualTo(permit.revision());
             assertThat(keys.commit(Txn.when(permit.held())).succeeded()).isTrue();
             Barrier barrier = keys.barrier("barrier", 1);
-            long written = kv.put("session/a", "1").getHeader().getRevision();
+            long written = kv.put("session/a", "1").revision().orElseThrow();
             barrier.enter(lease, TIMEOUT);
             assertThat(session.token().revision()).isGreaterThan(written);
-            long writtenInside = kv.put("session/a", "2").getHeader().getRevision();
+            long writtenInside = kv.put("session/a", "2").revision().orElseThrow();
             barrier.leave(TIMEOUT);
             assertThat(session.token().revision()).isGreaterThan(writtenInside);
         }

@@ -106,7 +106,7 @@ final class ClosedClientTest {
                 .isInstanceOf(DefiniteFailure.class);
 
         assertThatThrownBy(() -> keys.update("k", before -> Optional.of("v"))).isInstanceOf(DefiniteFailure.class);
-        assertThatThrownBy(() -> keys.counter("n").add(1)).isInstanceOf(DefiniteFailure.class);
+        assertThatThrownBy(() -> keys.add("n", 1)).isInstanceOf(DefiniteFailure.class);
     }
 
     @Test

@@ -27,28 +27,24 @@ class CounterTest extends OnThreeNodes {
 
     @Test
     void sum_isStoredAsTextUnderTheName() {
-        Keyspace keys = client.withPrefix("text/");
-        Counter counter = keys.counter("hits");
-        assertThat(counter.get()).isZero();
-        assertThat(counter.add(5)).isEqualTo(5);
-        assertThat(counter.add(-7)).isEqualTo(-2);
-        assertThat(client.sync().getString("text/hits")).contains("-2");
-        client.sync().put("text/hits", "40");
-        assertThat(counter.add(2)).isEqualTo(42);
-        assertThat(counter.get()).isEqualTo(42);
+        Keyspace keys = client.keys().withPrefix("text/");
+        assertThat(keys.add("hits", 5)).isEqualTo(5);
+        assertThat(keys.add("hits", -7)).isEqualTo(-2);
+        assertThat(client.keys().get("text/hits")).contains("-2");
+        client.keys().put("text/hits", "40");
+        assertThat(keys.add("hits", 2)).isEqualTo(42);
+        assertThat(keys.get("hits")).contains("42");
     }
 
     @Test
     void addition_thatIsNotPossible_changesNothing() {
-        Counter counter = client.sync().counter("odd");
-        client.sync().put("odd", "nine");
-        assertThatThrownBy(() -> counter.add(1))
+        client.keys().put("odd", "nine");
+        assertThatThrownBy(() -> client.keys().add("odd", 1))
                 .isInstanceOf(DefiniteFailure.class)
                 .hasMessageContaining("nine");
-        assertThatThrownBy(counter::get).isInstanceOf(DefiniteFailure.class).hasMessageContaining("nine");
-        client.sync().put("odd", Long.toString(Long.MAX_VALUE));
-        assertThatThrownBy(() -> counter.add(1)).isInstanceOf(DefiniteFailure.class);
-        assertThat(counter.add(-1)).isEqualTo(Long.MAX_VALUE - 1);
+        client.keys().put("odd", Long.toString(Long.MAX_VALUE));
+        assertThatThrownBy(() -> client.keys().add("odd", 1)).isInstanceOf(DefiniteFailure.class);
+        assertThat(client.keys().add("odd", -1)).isEqualTo(Long.MAX_VALUE - 1);
     }
 
     @Test
@@ -60,10 +56,10 @@ class CounterTest extends OnThreeNodes {
         try {
             List<CompletableFuture<List<Long>>> all = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
-                Counter counter = clients.get(i % 3).sync().counter("many");
+                Keyspace keys = clients.get(i % 3).keys();
                 all.add(CompletableFuture.supplyAsync(
                         () -> LongStream.range(0, 10)
-                                .map(turn -> counter.add(1))
+                                .map(turn -> keys.withTimeout(TIMEOUT).add("many", 1))
                                 .boxed()
                                 .toList(),
                         threads));
@@ -86,11 +82,11 @@ class CounterTest extends OnThreeNodes {
                 CompletableFuture<Void> death = new CompletableFuture<>();
                 List<CompletableFuture<Void>> all = new ArrayList<>();
                 for (int i = 0; i < 8; i++) {
-                    Counter counter = client.sync().counter("dies/" + member + "/" + i);
+                    String counter = "dies/" + member + "/" + i;
                     all.add(CompletableFuture.runAsync(() -> addUntil(death, counter), threads));
                 }
                 await().atMost(TIMEOUT)
-                        .until(() -> client.sync().list("dies/" + dying + "/").count() >= 8);
+                        .until(() -> client.keys().list("dies/" + dying + "/").count() >= 8);
                 cluster.kill(dying);
                 death.complete(null);
                 all.forEach(CompletableFuture::join);
@@ -102,13 +98,14 @@ class CounterTest extends OnThreeNodes {
     }
 
     /** Ends with an addition that begins after the death. */
-    private static void addUntil(CompletableFuture<Void> death, Counter counter) {
+    private void addUntil(CompletableFuture<Void> death, String counter) {
+        Keyspace keys = client.keys().withTimeout(TIMEOUT);
         long added = 0;
         boolean last;
         do {
             last = death.isDone();
-            assertThat(counter.add(1)).isEqualTo(++added);
+            assertThat(keys.add(counter, 1)).isEqualTo(++added);
         } while (!last);
-        assertThat(counter.get()).isEqualTo(added);
+        assertThat(keys.get(counter)).contains(Long.toString(added));
     }
 }

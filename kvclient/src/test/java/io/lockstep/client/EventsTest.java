@@ -73,14 +73,14 @@ class EventsTest extends OnThreeNodes {
     }
 
     private long put(String key, int count) {
-        long first = client.withPrefix("").put(key, "1").revision().orElseThrow();
-        IntStream.rangeClosed(2, count).forEach(value -> client.sync().put(key, String.valueOf(value)));
+        long first = client.keys().put(key, "1").revision().orElseThrow();
+        IntStream.rangeClosed(2, count).forEach(value -> client.keys().put(key, String.valueOf(value)));
         return first;
     }
 
     private Heard subscribe(WatchOptions options) {
         Heard heard = new Heard();
-        client.events(options).subscribe(heard);
+        client.keys().events(options).subscribe(heard);
         return heard;
     }
 
@@ -120,7 +120,8 @@ class EventsTest extends OnThreeNodes {
             }
         };
 
-        client.withPrefix("own/")
+        client.keys()
+                .withPrefix("own/")
                 .events(WatchOptions.key("k").from(put("own/k", 100)))
                 .subscribe(heard);
 
@@ -139,7 +140,7 @@ class EventsTest extends OnThreeNodes {
                 subscription.join().cancel();
             }
         };
-        client.events(WatchOptions.key("cancelled").from(from)).subscribe(heard);
+        client.keys().events(WatchOptions.key("cancelled").from(from)).subscribe(heard);
         heard.request(3);
         heard.awaitValues("1");
 
@@ -166,7 +167,7 @@ class EventsTest extends OnThreeNodes {
     @Test
     void watch_thatMissedCompactedChanges_endsTheStreamWithThatFailure() {
         put("compacted", 1);
-        client.sync().compact(put("compacted", 1), false);
+        client.maintenance().compact(put("compacted", 1), false).join();
 
         Heard heard = subscribe(WatchOptions.key("compacted").from(1));
 

@@ -33,19 +33,18 @@ class ExactlyOnceTxnTest extends OnThreeNodes {
 
     @Test
     void additions_whoseAnswersAreLost_happenOnce() {
-        Counter counter = lossy.sync().counter("once");
         for (int i = 1; i <= 5; i++) {
-            assertThat(counter.add(10)).isEqualTo(10L * i);
+            assertThat(lossy.keys().add("once", 10)).isEqualTo(10L * i);
             connection.repeatAll(client);
         }
         assertThat(connection.lost).hasValueGreaterThanOrEqualTo(5);
-        assertThat(client.sync().getString("once")).contains("50");
+        assertThat(client.keys().get("once")).contains("50");
     }
 
     @Test
     void items_whoseAnswersAreLost_areAddedTakenAndFinishedOnce() {
-        WorkQueue queue = lossy.sync().queue("once");
-        try (Lease lease = lossy.sync().openLease(Duration.ofSeconds(60))) {
+        WorkQueue queue = lossy.keys().queue("once");
+        try (Lease lease = lossy.keys().openLease(Duration.ofSeconds(60))) {
             queue.add("a");
             queue.add("b");
             connection.repeatAll(client);
@@ -56,27 +55,27 @@ class ExactlyOnceTxnTest extends OnThreeNodes {
             WorkQueue.Item b = queue.take(lease, TIMEOUT).orElseThrow();
             connection.repeatAll(client);
             assertThat(a.value() + b.value()).isEqualTo("ab");
-            assertThat(client.sync().list("once.queue/taken/")).hasSize(2);
+            assertThat(client.keys().list("once.queue/taken/")).hasSize(2);
 
             Txn mine = Txn.when(Compare.missing("a done")).then(Op.put("a done", "yes"));
             assertThat(a.done(mine)).isTrue();
             connection.repeatAll(client);
             b.done();
             assertThat(queue.length()).isZero();
-            assertThat(client.sync().list("once.queue/taken/")).isEmpty();
-            assertThat(client.sync().find("a done").orElseThrow().version()).isEqualTo(1);
+            assertThat(client.keys().list("once.queue/taken/")).isEmpty();
+            assertThat(client.keys().read("a done").first().orElseThrow().version())
+                    .isEqualTo(1);
         }
         assertThat(connection.lost).hasValueGreaterThanOrEqualTo(5);
     }
 
     @Test
     void addition_thatIsUnderWayWhenTheClientIsClosed_ends() {
-        Counter counter = lossy.sync().counter("closed");
         connection.losesAll = true;
-        CompletableFuture<Long> adding = CompletableFuture.supplyAsync(() -> counter.add(1));
+        CompletableFuture<Long> adding = lossy.keys().async().add("closed", 1);
         await().atMost(TIMEOUT).until(() -> connection.lost.get() >= 2);
         lossy.close();
         assertThat(adding).failsWithin(TIMEOUT).withThrowableThat().withCauseInstanceOf(UnknownOutcome.class);
-        assertThat(client.sync().counter("closed").get()).isEqualTo(1);
+        assertThat(client.keys().get("closed")).contains("1");
     }
 }

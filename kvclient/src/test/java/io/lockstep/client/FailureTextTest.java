@@ -41,7 +41,7 @@ final class FailureTextTest {
     }
 
     private static ClientException failureOf(KvClient client) {
-        return catchThrowableOfType(ClientException.class, () -> client.sync().put("k", "v"));
+        return catchThrowableOfType(ClientException.class, () -> client.keys().put("k", "v"));
     }
 
     /** A port where nobody listens. */
@@ -104,7 +104,7 @@ final class FailureTextTest {
     void silence_untilTheDeadline_saysHowLongThatWas() {
         try (KvClient client =
                 builder(member.endpoint()).timeout(Duration.ofMillis(700)).build()) {
-            client.withTimeout(Duration.ofSeconds(10)).sync().get("connected from here on");
+            client.withTimeout(Duration.ofSeconds(10)).keys().read("connected from here on");
             member.next(silenceAfterApplying());
 
             assertThat(failureOf(client))
@@ -118,7 +118,7 @@ final class FailureTextTest {
         try (KvClient client = builder(member.endpoint()).build()) {
             member.next(silenceAfterApplying());
             String endpoint = member.endpoint();
-            CompletableFuture<?> put = client.put("k", "v");
+            CompletableFuture<?> put = client.keys().async().put("k", "v");
             await().until(() -> member.applied.get() == 1);
 
             member.close();

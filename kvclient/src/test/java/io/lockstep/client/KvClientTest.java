@@ -56,7 +56,7 @@ final class KvClientTest {
             one.next(afterApplying(TIMED_OUT));
 
             UnknownOutcome failure = catchThrowableOfType(
-                    UnknownOutcome.class, () -> client.sync().put("k", "v"));
+                    UnknownOutcome.class, () -> client.keys().put("k", "v"));
 
             assertThat(failure).hasMessage("etcdserver: request timed out");
             assertThat(failure.attempts()).isEqualTo(1);
@@ -82,7 +82,7 @@ final class KvClientTest {
                 KvClient client = builder(one.endpoint(), two.endpoint()).build()) {
             one.next(afterApplying(Status.Code.valueOf(code).toStatus()));
 
-            assertThatThrownBy(() -> client.sync().put("k", "v")).isInstanceOf(UnknownOutcome.class);
+            assertThatThrownBy(() -> client.keys().put("k", "v")).isInstanceOf(UnknownOutcome.class);
             assertThat(one.applied.get() + two.applied.get()).isEqualTo(1);
         }
     }
@@ -93,7 +93,7 @@ final class KvClientTest {
                 FakeMember two = new FakeMember();
                 KvClient client = builder(one.endpoint(), two.endpoint()).build()) {
             one.next(silenceAfterApplying());
-            CompletableFuture<?> put = client.put(KEY, KEY);
+            CompletableFuture<?> put = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
             await().until(() -> one.applied.get() == 1);
 
             one.close();
@@ -107,12 +107,12 @@ final class KvClientTest {
     void write_noAnswerByTheDeadline_isUnknown() {
         try (FakeMember one = new FakeMember();
                 KvClient client = builder(one.endpoint()).build()) {
-            client.sync().get("connected from here on");
+            client.keys().read("connected from here on");
             one.next(silenceAfterApplying());
 
             UnknownOutcome failure = catchThrowableOfType(
                     UnknownOutcome.class,
-                    () -> client.withTimeout(Duration.ofSeconds(1)).sync().put("k", "v"));
+                    () -> client.withTimeout(Duration.ofSeconds(1)).keys().put("k", "v"));
 
             assertThat(failure.code()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
         }
@@ -124,7 +124,7 @@ final class KvClientTest {
                 KvClient client = builder(one.endpoint()).build()) {
             one.next(before(NO_LEADER), before(NO_LEADER), before(NO_LEADER));
 
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
 
             assertThat(one.calls).hasValue(4);
             assertThat(one.applied).hasValue(1);
@@ -136,13 +136,13 @@ final class KvClientTest {
         try (FakeMember one = new FakeMember();
                 KvClient client =
                         builder(one.endpoint()).timeout(Duration.ofSeconds(2)).build()) {
-            client.withTimeout(Duration.ofSeconds(10)).sync().get("connected from here on");
+            client.withTimeout(Duration.ofSeconds(10)).keys().read("connected from here on");
             for (int i = 0; i < 100; i++) {
                 one.next(before(NO_LEADER));
             }
             long start = System.nanoTime();
 
-            assertThatThrownBy(() -> client.sync().put("k", "v"))
+            assertThatThrownBy(() -> client.keys().put("k", "v"))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessage("etcdserver: no leader");
             assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(2));
@@ -163,7 +163,7 @@ final class KvClientTest {
             one.next(before(NO_LEADER), before(NO_LEADER));
 
             DefiniteFailure failure = catchThrowableOfType(
-                    DefiniteFailure.class, () -> client.sync().put("k", "v"));
+                    DefiniteFailure.class, () -> client.keys().put("k", "v"));
 
             assertThat(failure).hasMessage("etcdserver: no leader");
             assertThat(failure.made())
@@ -178,7 +178,7 @@ final class KvClientTest {
             one.next(before(NO_LEADER), afterApplying(Status.UNAVAILABLE));
 
             UnknownOutcome failure = catchThrowableOfType(
-                    UnknownOutcome.class, () -> client.sync().put("k", "v"));
+                    UnknownOutcome.class, () -> client.keys().put("k", "v"));
 
             assertThat(failure).hasMessage("UNAVAILABLE");
             assertThat(failure.endpoint()).isEqualTo(one.endpoint());
@@ -192,7 +192,7 @@ final class KvClientTest {
                 KvClient client = builder(one.endpoint()).build()) {
             one.next(before(Status.INVALID_ARGUMENT.withDescription("etcdserver: key is not provided")));
 
-            assertThatThrownBy(() -> client.sync().put("", "v"))
+            assertThatThrownBy(() -> client.keys().put("", "v"))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessage("etcdserver: key is not provided");
             assertThat(one.calls).hasValue(1);
@@ -203,7 +203,7 @@ final class KvClientTest {
     void write_firstEndpointIsDown_goesToTheNext() throws IOException {
         try (FakeMember two = new FakeMember();
                 KvClient client = builder(nobody(), two.endpoint()).build()) {
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
 
             assertThat(two.applied).hasValue(1);
         }
@@ -215,7 +215,7 @@ final class KvClientTest {
                 .retries(RetryPolicy.DEFAULT.withMaxUnreached(2))
                 .build()) {
             DefiniteFailure failure = catchThrowableOfType(
-                    DefiniteFailure.class, () -> client.sync().put("k", "v"));
+                    DefiniteFailure.class, () -> client.keys().put("k", "v"));
 
             assertThat(failure).hasMessageContaining("Connection refused");
             assertThat(failure.attempts()).isEqualTo(2);
@@ -228,7 +228,7 @@ final class KvClientTest {
                 FakeMember two = new FakeMember();
                 KvClient client = builder(one.endpoint(), two.endpoint()).build()) {
             one.next(silenceAfterApplying());
-            CompletableFuture<?> get = client.get(KEY);
+            CompletableFuture<?> get = client.keys().async().read(KEY, GetOptions.DEFAULT);
             await().until(() -> one.calls.get() == 1);
 
             one.close();
@@ -245,7 +245,7 @@ final class KvClientTest {
                 KvClient client = builder(one.endpoint(), two.endpoint()).build()) {
             one.next(silenceAfterApplying());
 
-            assertThat(client.sync().get("k").getCount()).isEqualTo(1);
+            assertThat(client.keys().read("k").count()).isEqualTo(1);
             assertThat(two.calls).hasValue(1);
         }
     }
@@ -256,7 +256,7 @@ final class KvClientTest {
                 KvClient client = builder(one.endpoint()).build()) {
             one.next(before(TIMED_OUT));
 
-            client.sync().commit(Txn.when(Compare.exists(KEY)).then(Op.get(KEY)));
+            client.keys().commit(Txn.when(Compare.exists(KEY)).then(Op.get(KEY)));
 
             assertThat(one.calls).hasValue(2);
         }
@@ -269,7 +269,7 @@ final class KvClientTest {
             one.next(before(TIMED_OUT));
 
             assertThatThrownBy(() ->
-                            client.sync().commit(Txn.of(Op.txn(Txn.when().otherwise(Op.delete(KEY))))))
+                            client.keys().commit(Txn.of(Op.txn(Txn.when().otherwise(Op.delete(KEY))))))
                     .isInstanceOf(UnknownOutcome.class);
             assertThat(one.calls).hasValue(1);
         }
@@ -282,11 +282,11 @@ final class KvClientTest {
                 KvClient client = builder(one.endpoint(), other.endpoint())
                         .timeout(Duration.ofMillis(500))
                         .build()) {
-            client.withTimeout(Duration.ofSeconds(30)).sync().get("connected from here on");
+            client.withTimeout(Duration.ofSeconds(30)).keys().read("connected from here on");
             one.next(silenceAfterApplying(), silenceAfterApplying());
-            assertThatThrownBy(() -> client.sync().put("k", "v")).isInstanceOf(UnknownOutcome.class);
+            assertThatThrownBy(() -> client.keys().put("k", "v")).isInstanceOf(UnknownOutcome.class);
 
-            client.withTimeout(Duration.ofSeconds(30)).sync().put("k", "v");
+            client.withTimeout(Duration.ofSeconds(30)).keys().put("k", "v");
 
             assertThat(other.applied).hasValue(1);
         }
@@ -298,11 +298,11 @@ final class KvClientTest {
                 FakeMember other = new FakeMember();
                 KvClient client = builder(one.endpoint(), other.endpoint()).build()) {
             one.next(silenceAfterApplying());
-            CompletableFuture<?> put = client.put(KEY, KEY);
+            CompletableFuture<?> put = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
             await().until(() -> one.applied.get() == 1);
             put.cancel(true);
 
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
 
             assertThat(one.applied).hasValue(2);
         }
@@ -319,7 +319,7 @@ final class KvClientTest {
         };
         try (FakeMember one = new FakeMember();
                 KvClient client = builder(one.endpoint()).interceptors(broken).build()) {
-            assertThatThrownBy(() -> client.sync().put("k", "v"))
+            assertThatThrownBy(() -> client.keys().put("k", "v"))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessageContaining("a mistake");
         }
@@ -330,13 +330,13 @@ final class KvClientTest {
         try (FakeMember one = new FakeMember();
                 KvClient client = builder(one.endpoint()).build()) {
             one.next(silenceAfterApplying());
-            CompletableFuture<?> get = client.get(KEY);
+            CompletableFuture<?> get = client.keys().async().read(KEY, GetOptions.DEFAULT);
             await().until(() -> one.calls.get() == 1);
 
             get.cancel(true);
 
             assertThat(get).isCancelled();
-            assertThat(client.sync().get("k").getCount()).isEqualTo(1);
+            assertThat(client.keys().read("k").count()).isEqualTo(1);
         }
     }
 
@@ -346,7 +346,10 @@ final class KvClientTest {
                 KvClient client = builder(one.endpoint()).build()) {
             CompletableFuture<?>[] chains = new CompletableFuture<?>[16];
             for (int i = 0; i < chains.length; i++) {
-                chains[i] = client.get(KEY).thenApply(first -> client.sync().get("k"));
+                chains[i] = client.keys()
+                        .async()
+                        .read(KEY, GetOptions.DEFAULT)
+                        .thenApply(first -> client.keys().read("k"));
             }
 
             CompletableFuture.allOf(chains).join();
@@ -377,9 +380,9 @@ final class KvClientTest {
             GetOptions stale = GetOptions.DEFAULT.consistency(Consistency.stale());
             for (KvClient client : clients) {
                 for (int i = 0; i < 10; i++) {
-                    calls.add(client.put(KEY, KEY));
-                    calls.add(client.get(KEY));
-                    calls.add(client.get(KEY, stale));
+                    calls.add(client.keys().async().put(KEY, KEY, PutOptions.DEFAULT));
+                    calls.add(client.keys().async().read(KEY, GetOptions.DEFAULT));
+                    calls.add(client.keys().async().read(KEY, stale));
                 }
             }
             await().until(() -> silent.calls.get() > 20 && refusing.calls.get() > 20);
@@ -403,9 +406,13 @@ final class KvClientTest {
         try (FakeMember one = new FakeMember()) {
             KvClient client = builder(one.endpoint()).build();
 
-            client.get(KEY).thenRun(client::close).join();
+            client.keys()
+                    .async()
+                    .read(KEY, GetOptions.DEFAULT)
+                    .thenRun(client::close)
+                    .join();
 
-            assertThatThrownBy(() -> client.sync().get("k")).isInstanceOf(DefiniteFailure.class);
+            assertThatThrownBy(() -> client.keys().read("k")).isInstanceOf(DefiniteFailure.class);
         }
     }
 
@@ -423,6 +430,6 @@ final class KvClientTest {
         KvClient client = builder("127.0.0.1:1").build();
         client.close();
 
-        assertThatThrownBy(() -> client.sync().get("k")).isInstanceOf(DefiniteFailure.class);
+        assertThatThrownBy(() -> client.keys().read("k")).isInstanceOf(DefiniteFailure.class);
     }
 }

@@ -25,11 +25,11 @@ class LeasesTest extends OnThreeNodes {
     }
 
     private void attach(String key, Lease lease) {
-        client.sync().put(ByteString.copyFromUtf8(key), ByteString.EMPTY, PutOptions.DEFAULT.lease(lease.id()));
+        client.keys().put(ByteString.copyFromUtf8(key), ByteString.EMPTY, PutOptions.DEFAULT.lease(lease.id()));
     }
 
     private boolean isThere(String key) {
-        return client.sync().get(key).getKvsCount() == 1;
+        return client.keys().read(key).keyValues().size() == 1;
     }
 
     private static void pass(Duration time) {
@@ -39,7 +39,7 @@ class LeasesTest extends OnThreeNodes {
 
     @Test
     void openLease_outlivesItsTtlUntilItIsClosed() {
-        Lease lease = client.sync().openLease(TTL);
+        Lease lease = client.keys().openLease(TTL);
         attach("open", lease);
         pass(TTL.multipliedBy(2));
         assertThat(lease.isAlive()).isTrue();
@@ -48,12 +48,13 @@ class LeasesTest extends OnThreeNodes {
         lease.close();
         assertThat(lease.isAlive()).isFalse();
         assertThat(isThere("open")).isFalse();
-        assertThat(client.sync().leaseTimeToLive(lease.id(), false).getTTL()).isEqualTo(-1);
+        assertThat(client.leases().timeToLive(lease.id(), false).join().getTTL())
+                .isEqualTo(-1);
     }
 
     @Test
     void openLease_survivesTheLossOfTheNodeThatItIsKeptAliveAt() {
-        try (Lease lease = client.sync().openLease(Duration.ofSeconds(6))) {
+        try (Lease lease = client.keys().openLease(Duration.ofSeconds(6))) {
             attach("survives", lease);
             int old = cluster.awaitLeader();
             cluster.kill(old);
@@ -66,8 +67,8 @@ class LeasesTest extends OnThreeNodes {
 
     @Test
     void leaseThatIsRevokedElsewhere_isLost() {
-        try (Lease lease = client.sync().openLease(TTL)) {
-            client.sync().revokeLease(lease.id());
+        try (Lease lease = client.keys().openLease(TTL)) {
+            client.leases().revoke(lease.id()).join();
             await().atMost(TIMEOUT).until(() -> lease.lost().isDone());
             assertThat(lease.isAlive()).isFalse();
         }
@@ -76,7 +77,7 @@ class LeasesTest extends OnThreeNodes {
     @Test
     void leaseThatNobodyAnswersFor_isNoLongerAliveAfterItsTtl() {
         long begun = System.nanoTime();
-        Lease lease = client.sync().openLease(TTL);
+        Lease lease = client.keys().openLease(TTL);
         cluster.partition(Set.of(0), Set.of(1), Set.of(2));
         await().atMost(TIMEOUT).until(() -> lease.lost().isDone());
         assertThat(lease.isAlive()).isFalse();
@@ -88,7 +89,7 @@ class LeasesTest extends OnThreeNodes {
 
     @Test
     void leaseThatIsLeft_endsByItself() {
-        Lease lease = client.sync().openLease(TTL);
+        Lease lease = client.keys().openLease(TTL);
         attach("left", lease);
         lease.leave();
         await().atMost(TIMEOUT).until(() -> !isThere("left"));
@@ -99,11 +100,11 @@ class LeasesTest extends OnThreeNodes {
         List<Lease> leases = new ArrayList<>();
         Duration ttl = TTL.multipliedBy(3); // so many renewals take a while on a busy machine
         for (int i = 0; i < 200; i++) {
-            leases.add(client.sync().openLease(ttl));
+            leases.add(client.keys().openLease(ttl));
         }
         pass(ttl.plusSeconds(1));
         assertThat(leases).allMatch(Lease::isAlive);
-        assertThat(client.sync().listLeases().getLeasesCount()).isGreaterThanOrEqualTo(200);
+        assertThat(client.leases().list().join().getLeasesCount()).isGreaterThanOrEqualTo(200);
         leases.forEach(Lease::close);
     }
 
@@ -113,25 +114,28 @@ class LeasesTest extends OnThreeNodes {
         try (KvClient another = KvClient.builder()
                 .endpoints(cluster.endpoints().toArray(String[]::new))
                 .build()) {
-            lease = another.sync().openLease(TTL);
+            lease = another.keys().openLease(TTL);
         }
         assertThat(lease.isAlive()).isFalse();
         assertThat(lease.lost()).isDone();
         await().atMost(TIMEOUT)
-                .until(() -> client.sync().leaseTimeToLive(lease.id(), false).getTTL() == -1);
+                .until(() ->
+                        client.leases().timeToLive(lease.id(), false).join().getTTL() == -1);
     }
 
     @Test
     void wrongLeases_areDefiniteFailures() {
-        assertThatThrownBy(() -> client.sync().revokeLease(4711))
+        assertThatThrownBy(() -> client.leases().revoke(4711).join())
+                .cause()
                 .isInstanceOf(DefiniteFailure.class)
                 .hasMessageContaining("etcdserver: requested lease not found");
-        assertThatThrownBy(() -> client.sync().grantLease(9_000_000_001L, 0))
+        assertThatThrownBy(() -> client.leases().grant(9_000_000_001L, 0).join())
+                .cause()
                 .isInstanceOf(DefiniteFailure.class)
                 .hasMessageContaining("etcdserver: too large lease TTL");
-        assertThat(client.sync().keepAliveOnce(4711).getTTL()).isZero();
-        assertThat(TimeUnit.SECONDS.toMillis(client.sync().grantLease(1, -9).getTTL()))
+        assertThat(client.leases().keepAliveOnce(4711).join().getTTL()).isZero();
+        assertThat(TimeUnit.SECONDS.toMillis(client.leases().grant(1, -9).join().getTTL()))
                 .isPositive();
-        client.sync().revokeLease(-9);
+        client.leases().revoke(-9).join();
     }
 }

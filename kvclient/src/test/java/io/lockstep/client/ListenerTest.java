@@ -46,7 +46,7 @@ final class ListenerTest {
             member.header = ResponseHeader.newBuilder().setStalenessMillis(87).build();
             member.next(before(Status.UNAVAILABLE.withDescription("etcdserver: no leader")));
 
-            client.sync().get("k");
+            client.keys().read("k");
             // The caller may wake up before the listener is notified.
             await().until(() -> !reports.isEmpty());
 
@@ -67,9 +67,9 @@ final class ListenerTest {
                 KvClient client = client(member)) {
             member.next(before(Status.INVALID_ARGUMENT), afterApplying(Status.UNAVAILABLE), silenceAfterApplying());
 
-            assertThatThrownBy(() -> client.sync().put("k", "v")).isInstanceOf(DefiniteFailure.class);
-            assertThatThrownBy(() -> client.sync().put("k", "v")).isInstanceOf(UnknownOutcome.class);
-            CompletableFuture<?> cancelled = client.put(KEY, KEY);
+            assertThatThrownBy(() -> client.keys().put("k", "v")).isInstanceOf(DefiniteFailure.class);
+            assertThatThrownBy(() -> client.keys().put("k", "v")).isInstanceOf(UnknownOutcome.class);
+            CompletableFuture<?> cancelled = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
             cancelled.cancel(false);
             await().until(() -> reports.size() == 3);
 
@@ -90,8 +90,8 @@ final class ListenerTest {
                             throw new IllegalStateException("a metric that fails");
                         })
                         .build()) {
-            client.get(KEY).join();
-            client.sync().get("k");
+            client.keys().read(KEY, GetOptions.DEFAULT);
+            client.keys().read("k");
         }
     }
 
@@ -116,7 +116,7 @@ final class ListenerTest {
                         .endpoints(member.endpoint())
                         .listener(starting.and(ending).and(reports::add))
                         .build()) {
-            client.sync().get("k");
+            client.keys().read("k");
             await().until(() -> !reports.isEmpty());
 
             assertThat(started).containsExactly("etcdserverpb.KV/Range");
@@ -139,8 +139,8 @@ final class ListenerTest {
                         .endpoints(member.endpoint())
                         .interceptors(interceptor)
                         .build()) {
-            client.sync().put("k", "v");
-            client.sync().get("k");
+            client.keys().put("k", "v");
+            client.keys().read("k");
 
             assertThat(methods).containsExactly("Put", "Range");
         }

@@ -32,13 +32,13 @@ class LocksTest extends OnThreeNodes {
         List<CompletableFuture<Void>> all = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 8; i++) {
             all.add(CompletableFuture.runAsync(() -> {
-                try (Lease lease = client.sync().openLease(TTL);
-                        Lock lock = client.sync().lock("one", lease, TIMEOUT)) {
+                try (Lease lease = client.keys().openLease(TTL);
+                        Lock lock = client.keys().lock("one", lease, TIMEOUT)) {
                     assertThat(holders.incrementAndGet()).isEqualTo(1);
                     assertThat(lock.isHeld()).isTrue();
-                    assertThat(client.sync()
+                    assertThat(client.keys()
                                     .commit(Txn.when(lock.held()).then(Op.put(bytes("under"), bytes("lock"))))
-                                    .getSucceeded())
+                                    .succeeded())
                             .isTrue();
                     turns.incrementAndGet();
                     holders.decrementAndGet();
@@ -51,11 +51,11 @@ class LocksTest extends OnThreeNodes {
 
     @Test
     void lockOfAHolderThatIsGone_isFreeAfterItsLease() {
-        Lease gone = client.sync().openLease(Duration.ofSeconds(5));
-        client.sync().lock("gone", gone, TIMEOUT);
+        Lease gone = client.keys().openLease(Duration.ofSeconds(5));
+        client.keys().lock("gone", gone, TIMEOUT);
         gone.leave();
-        try (Lease lease = client.sync().openLease(TTL);
-                Lock lock = client.sync().lock("gone", lease, TIMEOUT)) {
+        try (Lease lease = client.keys().openLease(TTL);
+                Lock lock = client.keys().lock("gone", lease, TIMEOUT)) {
             assertThat(lock.isHeld()).isTrue();
             assertThat(gone.isAlive()).isFalse();
         }
@@ -63,15 +63,15 @@ class LocksTest extends OnThreeNodes {
 
     @Test
     void waitThatIsOver_givesItsPlaceUp() {
-        try (Lease lease = client.sync().openLease(TTL);
-                Lease other = client.sync().openLease(TTL);
-                Lock lock = client.sync().lock("over", lease, TIMEOUT)) {
-            assertThatThrownBy(() -> client.sync().lock("over", other, Duration.ofMillis(500)))
+        try (Lease lease = client.keys().openLease(TTL);
+                Lease other = client.keys().openLease(TTL);
+                Lock lock = client.keys().lock("over", lease, TIMEOUT)) {
+            assertThatThrownBy(() -> client.keys().lock("over", other, Duration.ofMillis(500)))
                     .isInstanceOf(ClientException.class);
             await().atMost(TIMEOUT)
-                    .until(() -> client.sync()
-                                    .get(bytes("over/"), GetOptions.DEFAULT.withPrefix())
-                                    .getCount()
+                    .until(() -> client.keys()
+                                    .read("over/", GetOptions.DEFAULT.withPrefix())
+                                    .count()
                             == 1);
             assertThat(lock.isHeld()).isTrue();
         }
@@ -79,11 +79,10 @@ class LocksTest extends OnThreeNodes {
 
     @Test
     void waitThatIsCancelled_givesItsPlaceUp() {
-        try (Lease lease = client.sync().openLease(TTL);
-                Lease other = client.sync().openLease(TTL);
-                Lock lock = client.sync().lock("cancelled", lease, TIMEOUT)) {
-            CompletableFuture<Lock> waiting =
-                    client.locks().acquire(bytes("cancelled"), other, TIMEOUT.multipliedBy(9));
+        try (Lease lease = client.keys().openLease(TTL);
+                Lease other = client.keys().openLease(TTL);
+                Lock lock = client.keys().lock("cancelled", lease, TIMEOUT)) {
+            CompletableFuture<Lock> waiting = client.keys().async().lock("cancelled", other, TIMEOUT.multipliedBy(9));
             await().atMost(TIMEOUT).until(() -> places("cancelled") == 2);
             waiting.cancel(true);
             await().atMost(TIMEOUT).until(() -> places("cancelled") == 1);
@@ -93,18 +92,17 @@ class LocksTest extends OnThreeNodes {
 
     @Test
     void lockThatIsHeldTwiceByOneLease_isFreeWhenItIsClosedAsOften() {
-        try (Lease lease = client.sync().openLease(TTL);
-                Lease other = client.sync().openLease(TTL)) {
-            Lock once = client.sync().lock("twice", lease, TIMEOUT);
-            Lock again = client.sync().lock("twice", lease, TIMEOUT);
-            CompletableFuture<Lock> waiting = client.locks().acquire(bytes("twice"), other, TIMEOUT);
+        try (Lease lease = client.keys().openLease(TTL);
+                Lease other = client.keys().openLease(TTL)) {
+            Lock once = client.keys().lock("twice", lease, TIMEOUT);
+            Lock again = client.keys().lock("twice", lease, TIMEOUT);
+            CompletableFuture<Lock> waiting = client.keys().async().lock("twice", other, TIMEOUT);
             await().atMost(TIMEOUT).until(() -> places("twice") == 2);
             once.close();
             for (int i = 0; i < 20; i++) {
-                client.locks().acquire(bytes("twice"), lease, TIMEOUT).cancel(true);
+                client.keys().async().lock("twice", lease, TIMEOUT).cancel(true);
             }
-            assertThat(client.sync().commit(Txn.when(again.held())).getSucceeded())
-                    .isTrue();
+            assertThat(client.keys().commit(Txn.when(again.held())).succeeded()).isTrue();
             assertThat(waiting).isNotDone();
             again.close();
             assertThat(waiting.join().isHeld()).isTrue();
@@ -113,9 +111,9 @@ class LocksTest extends OnThreeNodes {
 
     @Test
     void lockThatIsWonWhileItsCallerCancels_isGivenUp() {
-        try (Lease lease = client.sync().openLease(TTL)) {
+        try (Lease lease = client.keys().openLease(TTL)) {
             for (int i = 0; i < 50; i++) {
-                CompletableFuture<Lock> won = client.locks().acquire(bytes("late"), lease, TIMEOUT);
+                CompletableFuture<Lock> won = client.keys().async().lock("late", lease, TIMEOUT);
                 long until = System.nanoTime() + i * 100_000L;
                 while (System.nanoTime() < until) {
                     Thread.onSpinWait();
@@ -130,10 +128,10 @@ class LocksTest extends OnThreeNodes {
 
     @Test
     void waitUnderALeaseThatEnds_ends() {
-        try (Lease lease = client.sync().openLease(TTL);
-                Lock lock = client.sync().lock("ends", lease, TIMEOUT)) {
-            Lease other = client.sync().openLease(TTL);
-            CompletableFuture<Lock> waiting = client.locks().acquire(bytes("ends"), other, TIMEOUT);
+        try (Lease lease = client.keys().openLease(TTL);
+                Lock lock = client.keys().lock("ends", lease, TIMEOUT)) {
+            Lease other = client.keys().openLease(TTL);
+            CompletableFuture<Lock> waiting = client.keys().async().lock("ends", other, TIMEOUT);
             await().atMost(TIMEOUT).until(() -> places("ends") == 2);
             other.close();
             assertThatThrownBy(waiting::join).hasMessageContaining("its lease was closed");
@@ -150,10 +148,10 @@ class LocksTest extends OnThreeNodes {
                                 cluster.endpoint((away + 1) % 3),
                                 cluster.endpoint((away + 2) % 3))
                         .build();
-                Lease lease = client.sync().openLease(Duration.ofSeconds(20));
-                Lease other = there.sync().openLease(Duration.ofSeconds(20))) {
-            Lock lock = client.sync().lock("cut", lease, TIMEOUT);
-            CompletableFuture<Lock> waiting = there.locks().acquire(bytes("cut"), other, TIMEOUT);
+                Lease lease = client.keys().openLease(Duration.ofSeconds(20));
+                Lease other = there.keys().openLease(Duration.ofSeconds(20))) {
+            Lock lock = client.keys().lock("cut", lease, TIMEOUT);
+            CompletableFuture<Lock> waiting = there.keys().async().lock("cut", other, TIMEOUT);
             await().atMost(TIMEOUT).until(() -> places("cut") == 2);
             cluster.isolate(away);
             lock.close();
@@ -164,9 +162,7 @@ class LocksTest extends OnThreeNodes {
     }
 
     private long places(String name) {
-        return client.sync()
-                .get(bytes(name + "/"), GetOptions.DEFAULT.withPrefix())
-                .getCount();
+        return client.keys().read(name + "/", GetOptions.DEFAULT.withPrefix()).count();
     }
 
     @Test
@@ -175,12 +171,12 @@ class LocksTest extends OnThreeNodes {
                         .endpoints(cluster.endpoints().toArray(String[]::new))
                         .limits(new CallLimits(1, 1 << 20, 10))
                         .build();
-                Lease lease = narrow.sync().openLease(TTL);
-                Lease other = narrow.sync().openLease(TTL)) {
-            Lock lock = narrow.sync().lock("narrow", lease, TIMEOUT);
-            CompletableFuture<Lock> waiting = narrow.locks().acquire(bytes("narrow"), other, TIMEOUT);
+                Lease lease = narrow.keys().openLease(TTL);
+                Lease other = narrow.keys().openLease(TTL)) {
+            Lock lock = narrow.keys().lock("narrow", lease, TIMEOUT);
+            CompletableFuture<Lock> waiting = narrow.keys().async().lock("narrow", other, TIMEOUT);
             await().atMost(TIMEOUT).until(() -> places("narrow") == 2);
-            narrow.sync().put("under", "lock");
+            narrow.keys().put("under", "lock");
             lock.close();
             assertThat(waiting.join().isHeld()).isTrue();
         }
@@ -192,12 +188,14 @@ class LocksTest extends OnThreeNodes {
                         .endpoints(cluster.endpoints().toArray(String[]::new))
                         .limits(new CallLimits(1, 1 << 20, 0))
                         .build();
-                Lease lease = narrow.sync().openLease(TTL)) {
-            Lock lock = narrow.sync().lock("full", lease, TIMEOUT);
+                Lease lease = narrow.keys().openLease(TTL)) {
+            Lock lock = narrow.keys().lock("full", lease, TIMEOUT);
             AtomicBoolean closed = new AtomicBoolean();
             CompletableFuture<Void> others = CompletableFuture.runAsync(() -> {
                 while (!closed.get()) {
-                    narrow.put(bytes("other"), bytes("1"))
+                    narrow.keys()
+                            .async()
+                            .put("other", "1")
                             .handle((put, full) -> null)
                             .join();
                 }
@@ -211,14 +209,14 @@ class LocksTest extends OnThreeNodes {
 
     @Test
     void waitAtANodeThatDies_continuesAtAnother() {
-        try (Lease lease = client.sync().openLease(Duration.ofSeconds(15));
-                Lease other = client.sync().openLease(Duration.ofSeconds(15));
-                Lock lock = client.sync().lock("dies", lease, TIMEOUT)) {
-            CompletableFuture<Lock> waiting = client.locks().acquire(bytes("dies"), other, TIMEOUT);
+        try (Lease lease = client.keys().openLease(Duration.ofSeconds(15));
+                Lease other = client.keys().openLease(Duration.ofSeconds(15));
+                Lock lock = client.keys().lock("dies", lease, TIMEOUT)) {
+            CompletableFuture<Lock> waiting = client.keys().async().lock("dies", other, TIMEOUT);
             await().atMost(TIMEOUT)
-                    .until(() -> client.sync()
-                                    .get(bytes("dies/"), GetOptions.DEFAULT.withPrefix())
-                                    .getCount()
+                    .until(() -> client.keys()
+                                    .read("dies/", GetOptions.DEFAULT.withPrefix())
+                                    .count()
                             == 2);
             cluster.kill(0);
             assertThat(waiting).isNotDone();
@@ -231,22 +229,20 @@ class LocksTest extends OnThreeNodes {
     @Test
     void election_hasOneLeaderAndObserversSeeThemAll() {
         List<String> seen = new CopyOnWriteArrayList<>();
-        try (Lease first = client.sync().openLease(TTL);
-                Lease second = client.sync().openLease(TTL);
+        try (Lease first = client.keys().openLease(TTL);
+                Lease second = client.keys().openLease(TTL);
                 Observer observer = client.elections()
                         .observe(
                                 bytes("who"),
                                 leader -> seen.add(leader.getKv().getValue().toStringUtf8()))) {
-            assertThat(client.sync().electedLeader("who")).isEmpty();
-            Leadership one = client.sync().campaign("who", "one", first, TIMEOUT);
+            assertThat(client.keys().leader("who")).isEmpty();
+            Leadership one = client.keys().campaign("who", "one", first, TIMEOUT);
             await().atMost(TIMEOUT).until(() -> seen.contains("one"));
-            CompletableFuture<Leadership> two =
-                    client.elections().campaign(bytes("who"), bytes("two"), second, TIMEOUT);
+            CompletableFuture<Leadership> two = client.keys().async().campaign("who", "two", second, TIMEOUT);
             await().atMost(TIMEOUT).until(() -> places("who") == 2);
-            one.proclaim(bytes("uno")).join();
+            one.proclaim("uno");
             await().atMost(TIMEOUT).until(() -> seen.contains("uno"));
-            assertThat(client.sync().electedLeader("who").orElseThrow().getValue())
-                    .isEqualTo(bytes("uno"));
+            assertThat(client.keys().leader("who").orElseThrow().value()).isEqualTo("uno");
             assertThat(two).isNotDone();
             assertThat(one.isLeader()).isTrue();
             one.close();
@@ -254,10 +250,10 @@ class LocksTest extends OnThreeNodes {
             await().atMost(TIMEOUT).until(() -> seen.contains("two"));
             assertThat(seen).containsExactly("one", "uno", "two");
             assertThat(one.isLeader()).isFalse();
-            assertThatThrownBy(() -> one.proclaim(bytes("late")).join()).hasMessageContaining("election: not leader");
-            assertThat(client.sync()
+            assertThatThrownBy(() -> one.proclaim("late")).hasMessageContaining("election: not leader");
+            assertThat(client.keys()
                             .commit(Txn.when(one.leads()).then(Op.put(bytes("late"), bytes("1"))))
-                            .getSucceeded())
+                            .succeeded())
                     .isFalse();
         }
     }

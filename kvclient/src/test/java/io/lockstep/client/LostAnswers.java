@@ -32,7 +32,7 @@ final class LostAnswers implements ClientInterceptor {
     /** What was sent so far arrives again. */
     void repeatAll(KvClient other) {
         for (TxnRequest copy = copies.poll(); copy != null; copy = copies.poll()) {
-            other.sync().txn(copy);
+            other.raw().txn(copy).join();
         }
     }
 

@@ -40,7 +40,7 @@ final class NearestTest {
     }
 
     private static void read(KvClient client, Consistency consistency) {
-        client.sync().get(KEY, GetOptions.DEFAULT.consistency(consistency));
+        client.keys().read(KEY, GetOptions.DEFAULT.consistency(consistency));
     }
 
     /** Until this member answers several reads in a row. */
@@ -78,7 +78,7 @@ final class NearestTest {
             int before = far.reads.get();
 
             read(client, Consistency.linearizable());
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
 
             assertThat(far.reads).hasValue(before + 1);
             assertThat(far.applied).hasValue(1);

@@ -27,8 +27,8 @@ final class NoLeaderTest {
                 KvClient client = client(cutOff.endpoint(), two.endpoint()).build()) {
             cutOff.loseLeader();
 
-            client.sync().put("k", "v");
-            client.sync().get("k");
+            client.keys().put("k", "v");
+            client.keys().read("k");
 
             assertThat(two.applied).hasValue(1);
             assertThat(two.reads).hasValue(1);
@@ -43,7 +43,7 @@ final class NoLeaderTest {
                 KvClient client = client(one.endpoint(), two.endpoint()).build()) {
             one.loseLeader();
             two.loseLeader();
-            CompletableFuture<?> put = client.put(KEY, KEY);
+            CompletableFuture<?> put = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
             await().until(() -> one.held() == 1);
 
             one.findLeader();
@@ -63,7 +63,7 @@ final class NoLeaderTest {
                 KvClient client = client(dead, two.endpoint(), three.endpoint()).build()) {
             two.loseLeader();
             three.loseLeader();
-            CompletableFuture<?> put = client.put(KEY, KEY);
+            CompletableFuture<?> put = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
             await().until(() -> two.held() == 1);
 
             two.findLeader();
@@ -82,8 +82,8 @@ final class NoLeaderTest {
                 KvClient once = client(one.endpoint(), two.endpoint())
                         .retries(RetryPolicy.NONE)
                         .build()) {
-            single.sync().put("k", "v");
-            once.sync().put("k", "v");
+            single.keys().put("k", "v");
+            once.keys().put("k", "v");
 
             assertThat(one.insisted).containsExactly(false, false);
         }
@@ -94,7 +94,7 @@ final class NoLeaderTest {
         try (FakeMember one = new FakeMember();
                 FakeMember two = new FakeMember();
                 KvClient client = client(one.endpoint(), two.endpoint()).build()) {
-            client.sync().get(KEY, GetOptions.DEFAULT.consistency(Consistency.stale()));
+            client.keys().read(KEY, GetOptions.DEFAULT.consistency(Consistency.stale()));
 
             assertThat(one.insisted).containsExactly(false);
         }

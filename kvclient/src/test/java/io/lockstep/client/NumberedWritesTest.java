@@ -152,7 +152,7 @@ class NumberedWritesTest extends OnThreeNodes {
     @Test
     void recipes_withLostAnswers_happenOnceWithoutMarks() {
         Keyspace keys = lossy.keys().withPrefix("recipes/");
-        assertThat(keys.counter("n").add(2)).isEqualTo(2);
+        assertThat(keys.add("n", 2)).isEqualTo(2);
         assertThat(keys.update("n", old -> old.map(text -> text + "0"))).contains("20");
         assertThat(keys.commitOnce(Txn.when(Compare.missing("t")).then(Op.put("t", "1")))
                         .succeeded())

@@ -58,7 +58,7 @@ final class OwnChannelsTest {
     @Test
     void write_firstChannelReachesNobody_goesToTheNext() {
         try (KvClient client = builder().build()) {
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
 
             assertThat(member.applied).hasValue(1);
             assertThat(client.endpoints()).hasToString("[channel:1, channel:2]");
@@ -70,7 +70,7 @@ final class OwnChannelsTest {
         member.next(FakeMember.Fault.afterApplying(Status.UNAVAILABLE));
         try (KvClient client =
                 KvClient.builder().channels(List.of(channel, channel)).build()) {
-            assertThatThrownBy(() -> client.sync().put("k", "v")).isInstanceOf(UnknownOutcome.class);
+            assertThatThrownBy(() -> client.keys().put("k", "v")).isInstanceOf(UnknownOutcome.class);
             assertThat(member.applied).hasValue(1);
         }
     }
@@ -84,7 +84,12 @@ final class OwnChannelsTest {
         ManagedChannel limited = Grpc.newChannelBuilder(member.endpoint(), InsecureChannelCredentials.create())
                 .build();
         try (KvClient client = KvClient.builder().channels(List.of(limited)).build()) {
-            assertThat(client.sync().put("k", "v").getPrevKv().getValue().size())
+            assertThat(client.raw()
+                            .put(PutOptions.DEFAULT.toRequest(KEY, KEY))
+                            .join()
+                            .getPrevKv()
+                            .getValue()
+                            .size())
                     .isEqualTo(5 << 20);
         } finally {
             limited.shutdownNow();
@@ -96,7 +101,7 @@ final class OwnChannelsTest {
         try (KvClient client = builder().build()) {
             Endpoint second = client.endpoints().get(1);
 
-            client.sync().range(second, GetOptions.DEFAULT.toRequest(KEY));
+            client.raw().range(second, GetOptions.DEFAULT.toRequest(KEY)).join();
 
             assertThat(member.reads).hasValue(1);
         }
@@ -106,7 +111,7 @@ final class OwnChannelsTest {
     void close_callUnderWay_endsTheCallAndNotTheChannel() {
         KvClient client = builder().build();
         member.next(FakeMember.Fault.silenceAfterApplying());
-        CompletableFuture<?> put = client.put(KEY, KEY);
+        CompletableFuture<?> put = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
         await().until(() -> member.applied.get() == 1);
 
         client.close();
@@ -114,7 +119,7 @@ final class OwnChannelsTest {
         assertThat(put).as("ended by the close").isDone();
         assertThatThrownBy(put::join).hasCauseInstanceOf(UnknownOutcome.class);
         assertThat(channel.isShutdown()).isFalse();
-        assertThatThrownBy(() -> client.sync().get("k"))
+        assertThatThrownBy(() -> client.keys().read("k"))
                 .isInstanceOf(DefiniteFailure.class)
                 .hasMessageContaining("closed");
     }

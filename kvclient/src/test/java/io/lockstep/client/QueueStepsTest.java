@@ -114,7 +114,6 @@ final class QueueStepsTest {
         assertThatThrownBy(() -> queue.add("x", Duration.ofSeconds(-1))).hasMessageContaining("from 0 to 365 days");
     }
 
-    /** These are also the keys that a client of 0.2.0 writes when it adds and takes items. */
     @Test
     void take_behindThousandsOfClaimedItems_findsTheOldestFreeOne() {
         PutOptions leased = PutOptions.DEFAULT.lease(lease);

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.grpc.Channel;
-import io.lockstep.api.RangeResponse;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.junit.Lockstep;
 import java.time.Duration;
@@ -34,8 +33,8 @@ class RealClusterTest {
         this.cluster = cluster;
     }
 
-    private static String value(RangeResponse answer) {
-        return answer.getKvsCount() == 0 ? "" : answer.getKvs(0).getValue().toStringUtf8();
+    private static String value(Found found) {
+        return found.first().map(KeyValue::value).orElse("");
     }
 
     private KvClient clientOf(int... nodes) {
@@ -62,13 +61,13 @@ class RealClusterTest {
             String key = "any/" + node;
             try (KvClient writer = clientOf(node);
                     KvClient reader = clientOf(anotherThan(node))) {
-                writer.sync().put(key, "1");
-                assertThat(value(reader.sync().get(key))).isEqualTo("1");
+                writer.keys().put(key, "1");
+                assertThat(value(reader.keys().read(key))).isEqualTo("1");
                 Txn swap =
                         Txn.when(Compare.value(bytes(key)).equalTo(bytes("1"))).then(Op.put(bytes(key), bytes("2")));
-                assertThat(reader.sync().commit(swap).getSucceeded()).isTrue();
-                assertThat(writer.sync().commit(swap).getSucceeded()).isFalse();
-                assertThat(value(writer.sync().get(key))).isEqualTo("2");
+                assertThat(reader.keys().commit(swap).succeeded()).isTrue();
+                assertThat(writer.keys().commit(swap).succeeded()).isFalse();
+                assertThat(value(writer.keys().read(key))).isEqualTo("2");
             }
         }
     }
@@ -79,8 +78,8 @@ class RealClusterTest {
                 IntStream.range(0, 3).mapToObj(cluster::channel).toList();
         try (KvClient client =
                 KvClient.builder().channels(channels).timeout(TIMEOUT).build()) {
-            client.sync().put("in-process", "1");
-            assertThat(value(client.sync().get("in-process"))).isEqualTo("1");
+            client.keys().put("in-process", "1");
+            assertThat(value(client.keys().read("in-process"))).isEqualTo("1");
         }
     }
 
@@ -94,7 +93,7 @@ class RealClusterTest {
                 for (int i = 0; writing.get(); i++) {
                     String key = "failover/" + i;
                     try {
-                        client.sync().put(key, key);
+                        client.keys().put(key, key);
                         acknowledged.add(key);
                     } catch (ClientException e) {
                         failures.add(e);
@@ -118,7 +117,7 @@ class RealClusterTest {
             cluster.awaitReady(TIMEOUT);
             try (KvClient restarted = clientOf(old)) {
                 for (String key : acknowledged) {
-                    assertThat(value(restarted.sync().get(key))).isEqualTo(key);
+                    assertThat(value(restarted.keys().read(key))).isEqualTo(key);
                 }
             }
         }
@@ -130,26 +129,28 @@ class RealClusterTest {
         int cut = anotherThan(cluster.awaitLeader());
         try (KvClient alone = clientOf(cut).withTimeout(Duration.ofSeconds(6));
                 KvClient others = clientOf(anotherThan(cut), anotherThan(anotherThan(cut)))) {
-            others.sync().put("isolated", "before");
-            assertThat(value(alone.sync().get("isolated"))).isEqualTo("before");
+            others.keys().put("isolated", "before");
+            assertThat(value(alone.keys().read("isolated"))).isEqualTo("before");
             cluster.isolate(cut);
-            others.sync().put("isolated", "after");
-            assertThat(value(others.sync().get("isolated"))).isEqualTo("after");
+            others.keys().put("isolated", "after");
+            assertThat(value(others.keys().read("isolated"))).isEqualTo("after");
 
-            RangeResponse stale = alone.sync().get("isolated", Consistency.stale());
+            Found stale = alone.keys().read("isolated", Consistency.stale());
             assertThat(value(stale)).isEqualTo("before");
-            assertThat(Served.of(stale).staleness()).isPresent();
+            assertThat(stale.served().staleness()).isPresent();
             await().atMost(TIMEOUT)
-                    .until(() -> Served.of(alone.sync().get("isolated", Consistency.stale()))
+                    .until(() -> alone.keys()
+                                    .read("isolated", Consistency.stale())
+                                    .served()
                                     .staleness()
                                     .orElseThrow()
                                     .compareTo(Duration.ofMillis(400))
                             > 0);
-            assertThatThrownBy(() -> alone.sync().get("isolated", Consistency.atMost(Duration.ofMillis(300))))
+            assertThatThrownBy(() -> alone.keys().read("isolated", Consistency.atMost(Duration.ofMillis(300))))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessageContaining("lockstep: this member lags more than was asked for");
             // Told by the member, not by a clock of the client's.
-            assertThatThrownBy(() -> alone.sync().get("isolated"))
+            assertThatThrownBy(() -> alone.keys().read("isolated"))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessage("etcdserver: no leader")
                     .asString()
@@ -157,13 +158,13 @@ class RealClusterTest {
                     .hasLineCount(1);
             // It would hold the call for 3.5 s, half of what a server gives to one.
             try (KvClient all = clientOf(cut, anotherThan(cut)).withTimeout(Duration.ofSeconds(30))) {
-                assertTimeout(Duration.ofSeconds(3), () -> all.sync().put("isolated", "after"));
+                assertTimeout(Duration.ofSeconds(3), () -> all.keys().put("isolated", "after"));
             }
 
             cluster.heal();
             await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(ClientException.class)
-                    .until(() -> value(alone.sync().get("isolated")).equals("after"));
+                    .until(() -> value(alone.keys().read("isolated")).equals("after"));
         }
     }
 
@@ -173,11 +174,12 @@ class RealClusterTest {
         int leader = cluster.awaitLeader();
         try (KvClient own = clientOf(leader, anotherThan(leader))) {
             KvClient client = own.withTimeout(Duration.ofSeconds(20));
-            client.sync().put("moved", "before");
+            client.keys().put("moved", "before");
             cluster.isolate(leader);
-            client.sync().put("moved", "after");
+            client.keys().put("moved", "after");
             cluster.recover();
-            assertThat(client.sync().get("moved").getKvs(0).getVersion()).isEqualTo(2);
+            assertThat(client.keys().read("moved").first().orElseThrow().version())
+                    .isEqualTo(2);
         }
     }
 
@@ -191,30 +193,31 @@ class RealClusterTest {
                 KvClient laggard = clientOf(lagging)) {
             Session session = writers.session();
             Session elsewhere = laggard.session();
-            session.put(bytes("session"), bytes("1")).join();
+            session.keys().put("session", "1");
             elsewhere.follow(session.token());
-            assertThat(value(elsewhere.get(bytes("session")).join())).isEqualTo("1");
+            assertThat(value(elsewhere.keys().read("session"))).isEqualTo("1");
 
             cluster.isolate(lagging);
-            session.put(bytes("session"), bytes("2")).join();
+            session.keys().put("session", "2");
             elsewhere.follow(session.token());
-            CompletableFuture<RangeResponse> waits = elsewhere.get(bytes("session"));
+            CompletableFuture<Found> waits = elsewhere.keys().async().read("session");
             cluster.heal();
             assertThat(value(awaited(waits, elsewhere))).isEqualTo("2");
 
             cluster.kill(dying);
-            session.put(bytes("session"), bytes("3")).join();
+            session.keys().put("session", "3");
             cluster.restart(dying);
             try (KvClient back = clientOf(dying)) {
                 Session after = back.session(session.token());
-                assertThat(value(awaited(after.get(bytes("session")), after))).isEqualTo("3");
+                assertThat(value(awaited(after.keys().async().read("session"), after)))
+                        .isEqualTo("3");
             }
         }
     }
 
     /** A member that was cut off or just started may refuse for a moment; what it answers must be right. */
-    private static RangeResponse awaited(CompletableFuture<RangeResponse> first, Session session) {
-        CompletableFuture<RangeResponse> read = first;
+    private static Found awaited(CompletableFuture<Found> first, Session session) {
+        CompletableFuture<Found> read = first;
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
@@ -223,7 +226,7 @@ class RealClusterTest {
                 if (!(e.getCause() instanceof DefiniteFailure) || System.nanoTime() - deadline > 0) {
                     throw e;
                 }
-                read = session.get(bytes("session"));
+                read = session.keys().async().read("session");
             }
         }
     }

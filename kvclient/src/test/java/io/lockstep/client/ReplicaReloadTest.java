@@ -113,13 +113,12 @@ final class ReplicaReloadTest {
 
     @Test
     void replica_whoseClusterWasRestored_isLoadedAgain() {
-        try (Replica copy = client.sync().replica("k")) {
-            assertThat(copy.getString("k")).contains("first");
+        try (Replica copy = client.keys().replica("k")) {
+            assertThat(copy.get("k")).contains("first");
 
             store.set(new Store(2, 3, "restored"));
 
-            await().atMost(TIMEOUT)
-                    .until(() -> copy.getString("k").orElseThrow().equals("restored"));
+            await().atMost(TIMEOUT).until(() -> copy.get("k").orElseThrow().equals("restored"));
             assertThat(copy.revision()).isEqualTo(3);
         }
     }
@@ -141,11 +140,10 @@ final class ReplicaReloadTest {
                 .setCanceled(true)
                 .setCompactRevision(60)
                 .build());
-        try (Replica copy = client.sync().replica("k")) {
+        try (Replica copy = client.keys().replica("k")) {
             store.set(new Store(1, 70, "later"));
 
-            await().atMost(TIMEOUT)
-                    .until(() -> copy.getString("k").orElseThrow().equals("later"));
+            await().atMost(TIMEOUT).until(() -> copy.get("k").orElseThrow().equals("later"));
         }
     }
 
@@ -155,7 +153,7 @@ final class ReplicaReloadTest {
                 .setCanceled(true)
                 .setCancelReason("etcdserver: permission denied")
                 .build());
-        try (Replica copy = client.sync().replica("k")) {
+        try (Replica copy = client.keys().replica("k")) {
             await().atMost(TIMEOUT).until(() -> copy.failure().isPresent());
             assertThat(copy.failure().orElseThrow()).hasMessage("etcdserver: permission denied");
 

@@ -20,7 +20,7 @@ class ReplicaTest extends OnThreeNodes {
 
     @Test
     void replica_ofAKeyspace_followsItsChanges() {
-        Keyspace team = client.withPrefix("team/");
+        Keyspace team = client.keys().withPrefix("team/");
         team.put("jobs/1", "a");
         team.put("other", "x");
         try (Replica jobs = team.replica("jobs/")) {
@@ -30,8 +30,8 @@ class ReplicaTest extends OnThreeNodes {
 
             assertThat(jobs.awaitRevision(changed.acked().revision().orElseThrow(), TIMEOUT))
                     .isTrue();
-            assertThat(jobs.getString("jobs/1")).isEmpty();
-            assertThat(jobs.find("jobs/2", Codec.ofText(Object::toString, Integer::valueOf)))
+            assertThat(jobs.get("jobs/1")).isEmpty();
+            assertThat(jobs.get("jobs/2", Codec.ofText(Object::toString, Integer::valueOf)))
                     .contains(7);
             assertThat(jobs.failure()).isEmpty();
         }
@@ -39,10 +39,10 @@ class ReplicaTest extends OnThreeNodes {
 
     @Test
     void age_whileOnlyOtherKeysChange_isProvenAgainAndAgain() {
-        client.sync().put("quiet/1", "a");
+        client.keys().put("quiet/1", "a");
         long start = System.nanoTime();
-        try (Replica quiet = client.replica("quiet/").join()) {
-            long elsewhere = client.withPrefix("").put("loud", "1").revision().orElseThrow();
+        try (Replica quiet = client.keys().async().replica("quiet/").join()) {
+            long elsewhere = client.keys().put("loud", "1").revision().orElseThrow();
 
             assertThat(quiet.awaitRevision(elsewhere, TIMEOUT)).isTrue();
             await().atMost(TIMEOUT).until(() -> quiet.age().toNanos() < (System.nanoTime() - start) / 2);
@@ -53,7 +53,7 @@ class ReplicaTest extends OnThreeNodes {
     void replica_whoseMemberIsCutOff_stillAnswersAndSaysThatItAges() {
         int leader = cluster.awaitLeader();
         int cut = (leader + 1) % 3;
-        client.sync().put("cut/1", "before");
+        client.keys().put("cut/1", "before");
         try (KvClient alone = KvClient.builder()
                         .endpoints(cluster.endpoint(cut))
                         .timeout(Duration.ofSeconds(2))
@@ -62,17 +62,17 @@ class ReplicaTest extends OnThreeNodes {
                         .endpoints(cluster.endpoint(leader))
                         .timeout(TIMEOUT)
                         .build();
-                Replica copy = alone.sync().replica("cut/")) {
+                Replica copy = alone.keys().replica("cut/")) {
             cluster.isolate(cut);
-            long missed = others.withPrefix("").put("cut/1", "after").revision().orElseThrow();
+            long missed = others.keys().put("cut/1", "after").revision().orElseThrow();
 
             await().atMost(TIMEOUT).until(() -> copy.failure().isPresent());
             assertThat(copy.age()).isGreaterThan(Duration.ofSeconds(1));
-            assertThat(copy.getString("cut/1")).contains("before");
+            assertThat(copy.get("cut/1")).contains("before");
 
             cluster.heal();
             assertThat(copy.awaitRevision(missed, TIMEOUT)).isTrue();
-            assertThat(copy.getString("cut/1")).contains("after");
+            assertThat(copy.get("cut/1")).contains("after");
             await().atMost(TIMEOUT).until(() -> copy.failure().isEmpty());
         }
     }
@@ -81,6 +81,6 @@ class ReplicaTest extends OnThreeNodes {
     void replica_ofAClosedClient_fails() {
         client.close();
 
-        assertThatThrownBy(() -> client.sync().replica("k")).isInstanceOf(DefiniteFailure.class);
+        assertThatThrownBy(() -> client.keys().replica("k")).isInstanceOf(DefiniteFailure.class);
     }
 }

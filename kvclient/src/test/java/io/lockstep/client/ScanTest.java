@@ -57,7 +57,7 @@ final class ScanTest {
         cluster = EmbeddedCluster.start(1);
         plain = builder().build();
         for (int key = 0; key < KEYS; key++) {
-            plain.sync().put("list/" + (1_000 + key), VALUE);
+            plain.keys().put("list/" + (1_000 + key), VALUE);
         }
     }
 
@@ -116,13 +116,13 @@ final class ScanTest {
 
     /** While keys of the range come and go. */
     private void assertScanEqualsRange(RangeRequest.Builder request) {
-        RangeResponse expected = plain.sync().range(request.build());
+        RangeResponse expected = plain.raw().range(request.build()).join();
         List<RangeResponse> chunks = new ArrayList<>();
         client.raw().scan(request.build(), chunk -> {
             chunks.add(chunk);
-            plain.sync().put("list/1199-late", "unseen");
+            plain.keys().put("list/1199-late", "unseen");
         });
-        plain.sync().delete("list/1199-late");
+        plain.keys().delete("list/1199-late");
 
         assertThat(chunks.stream()
                         .flatMap(chunk -> chunk.getKvsList().stream())
@@ -185,7 +185,7 @@ final class ScanTest {
             Op[] puts = IntStream.range(key, key + 64)
                     .mapToObj(each -> Op.put("many/" + (10_000 + each), "v".repeat(2_000)))
                     .toArray(Op[]::new);
-            plain.sync().commit(Txn.of(puts));
+            plain.keys().commit(Txn.of(puts));
         }
 
         assertScanEqualsRange(GetOptions.DEFAULT.withPrefix().toRequest(ByteString.copyFromUtf8("many/")).toBuilder());
@@ -198,13 +198,13 @@ final class ScanTest {
         List<String> keys = new ArrayList<>();
 
         Served served = client.session()
-                .sync()
+                .keys()
                 .withPrefix("list/")
                 .scan("11", GetOptions.DEFAULT.withPrefix(), each -> keys.add(each.key()));
 
         assertThat(keys).hasSize(100).isSorted().startsWith("1100").endsWith("1199");
         assertThat(served.revision())
-                .isEqualTo(plain.sync().get("any").getHeader().getRevision());
+                .isEqualTo(plain.keys().read("any").served().revision());
     }
 
     @Test
@@ -224,7 +224,7 @@ final class ScanTest {
                         .endpoints(own.endpoint(0))
                         .timeout(TIMEOUT)
                         .build()) {
-            SyncKvClient kv = other.sync();
+            Keyspace kv = other.keys();
             kv.commit(Txn.of(IntStream.range(0, 50)
                     .mapToObj(each -> Op.put("list/" + each, "v"))
                     .toArray(Op[]::new)));
@@ -232,8 +232,9 @@ final class ScanTest {
             assertThatThrownBy(() -> other.raw()
                             .scan(
                                     ALL,
-                                    chunk -> kv.compact(
-                                            kv.put("k", "v").getHeader().getRevision(), false)))
+                                    chunk -> other.maintenance()
+                                            .compact(kv.put("k", "v").revision().orElseThrow(), false)
+                                            .join()))
                     .isInstanceOfSatisfying(
                             DefiniteFailure.class,
                             failure -> assertThat(failure.code()).isEqualTo(Status.Code.OUT_OF_RANGE));
@@ -247,7 +248,7 @@ final class ScanTest {
                 KvClient root = as(own, "root");
                 KvClient ann = as(own, "ann")) {
             for (int key = 0; key < 100; key++) {
-                root.sync().put("list/" + key, VALUE.repeat(5));
+                root.keys().put("list/" + key, VALUE.repeat(5));
             }
             Auth auth = root.auth();
             auth.userAdd("root", "root").join();

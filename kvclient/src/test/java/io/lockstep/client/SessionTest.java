@@ -104,43 +104,42 @@ final class SessionTest {
 
     @Test
     void get_afterPut_asksForTheRevisionOfThePut() {
-        session.get(KEY).join();
+        session.keys().read(KEY, GetOptions.DEFAULT);
         assertThat(member.lastRead().getMinRevision())
                 .as("nothing was seen yet")
                 .isZero();
-        session.put(KEY, KEY).join();
-        session.get(KEY).join();
+        session.keys().put(KEY, KEY, PutOptions.DEFAULT);
+        session.keys().read(KEY, GetOptions.DEFAULT);
         assertThat(member.lastRead().getMinRevision()).isEqualTo(6);
     }
 
     @Test
     void blockingCalls_ofASession_askForWhatItHasSeen() {
-        session.sync().put("k", "1");
-        assertThat(session.sync().withPrefix("team/").find("k")).isEmpty();
+        session.keys().put("k", "1");
+        assertThat(session.keys().withPrefix("team/").read("k").first()).isEmpty();
         assertThat(member.lastRead().getMinRevision()).isEqualTo(6);
         assertThat(member.lastRead().getKey().toStringUtf8()).isEqualTo("team/k");
-        assertThatThrownBy(() -> session.sync().put("k", "1", PutOptions.DEFAULT.ack(Ack.ACCEPTED)))
+        assertThatThrownBy(() -> session.keys().put("k", "1", PutOptions.DEFAULT.ack(Ack.ACCEPTED)))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void get_afterARead_neverAsksForLess() {
-        session.get(KEY).join();
+        session.keys().read(KEY, GetOptions.DEFAULT);
         member.revision = 9;
-        session.get(KEY).join();
-        session.get(KEY).join();
+        session.keys().read(KEY, GetOptions.DEFAULT);
+        session.keys().read(KEY, GetOptions.DEFAULT);
         assertThat(member.lastRead().getMinRevision()).isEqualTo(9);
-        session.get(KEY, GetOptions.DEFAULT.consistency(Consistency.atLeast(7))).join();
+        session.keys().read(KEY, GetOptions.DEFAULT.consistency(Consistency.atLeast(7)));
         assertThat(member.lastRead().getMinRevision()).isEqualTo(9);
     }
 
     @Test
     void commit_ofReadsThatMayLag_seesThePutAllTheSame() {
-        session.put(KEY, KEY).join();
+        session.keys().put(KEY, KEY, PutOptions.DEFAULT);
         Txn reads = Txn.of(Op.get(KEY));
-        session.commit(reads.consistency(Consistency.atMost(Duration.ofSeconds(10))))
-                .join();
-        session.commit(reads).join();
+        session.keys().commit(reads.consistency(Consistency.atMost(Duration.ofSeconds(10))));
+        session.keys().commit(reads);
         assertThat(member.transactions)
                 .extracting(TxnRequest::getMinRevision)
                 .as("the second is linearizable, which is more")
@@ -149,9 +148,8 @@ final class SessionTest {
 
     @Test
     void get_bounded_meetsBoth() {
-        session.put(KEY, KEY).join();
-        session.get(KEY, GetOptions.DEFAULT.consistency(Consistency.atMost(Duration.ofMillis(300))))
-                .join();
+        session.keys().put(KEY, KEY, PutOptions.DEFAULT);
+        session.keys().read(KEY, GetOptions.DEFAULT.consistency(Consistency.atMost(Duration.ofMillis(300))));
         assertThat(member.lastRead().getMinRevision()).isEqualTo(6);
         assertThat(member.lastRead().getMaxStalenessMillis()).isEqualTo(300);
     }
@@ -159,19 +157,20 @@ final class SessionTest {
     @Test
     void get_clusterWasRestored_beginsAgainThere() {
         member.revision = 50;
-        session.get(KEY).join();
+        session.keys().read(KEY, GetOptions.DEFAULT);
         member.clusterId = 2;
         member.revision = 3;
-        session.get(KEY).join();
+        session.keys().read(KEY, GetOptions.DEFAULT);
         assertThat(session.token()).isEqualTo(new Session.Token(2, 3));
     }
 
     @Test
     void get_sameClusterWentBack_fails() {
         member.revision = 50;
-        session.get(KEY).join();
+        session.keys().read(KEY, GetOptions.DEFAULT);
         member.revision = 3;
-        assertThatThrownBy(() -> session.get(KEY).join())
+        assertThatThrownBy(() ->
+                        session.keys().async().read(KEY, GetOptions.DEFAULT).join())
                 .hasCauseInstanceOf(DefiniteFailure.class)
                 .hasMessageContaining("future revision");
         assertThat(session.token().revision()).isEqualTo(50);
@@ -181,15 +180,15 @@ final class SessionTest {
     void follow_anotherSession_seesWhatItSaw() {
         Session other = client.session();
         member.revision = 20;
-        other.get(KEY).join();
+        other.keys().read(KEY, GetOptions.DEFAULT);
         session.follow(other.token());
-        session.get(KEY).join();
+        session.keys().read(KEY, GetOptions.DEFAULT);
         assertThat(member.lastRead().getMinRevision()).isEqualTo(20);
     }
 
     @Test
     void follow_aSessionThatHasSeenNothing_keepsWhatThisOneSaw() {
-        session.get(KEY).join();
+        session.keys().read(KEY, GetOptions.DEFAULT);
         session.follow(client.session().token());
         assertThat(session.token()).isEqualTo(new Session.Token(1, 5));
     }
@@ -198,7 +197,7 @@ final class SessionTest {
     void token_asText_continuesInAnotherSession() {
         member.clusterId = 0xcafe_0000_0000_0001L;
         member.revision = 20;
-        session.get(KEY).join();
+        session.keys().read(KEY, GetOptions.DEFAULT);
         String text = session.token().toString();
         assertThat(text).isEqualTo("cafe000000000001:20");
         assertThat(client.session(Session.Token.parse(text)).token()).isEqualTo(session.token());
@@ -214,7 +213,7 @@ final class SessionTest {
 
     @Test
     void put_accepted_isRefused() {
-        assertThatThrownBy(() -> session.put(KEY, KEY, PutOptions.DEFAULT.ack(Ack.ACCEPTED)))
+        assertThatThrownBy(() -> session.keys().async().put(KEY, KEY, PutOptions.DEFAULT.ack(Ack.ACCEPTED)))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -15,6 +15,7 @@ import io.lockstep.api.MemberListRequest;
 import io.lockstep.api.MemberListResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.Sites.Switched;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
 import io.lockstep.client.internal.site.PlannedSwitchover;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.LeadSiteResponse;
@@ -183,7 +184,12 @@ final class SiteSwitchTest {
     }
 
     private Switched takeOver() {
-        return toB.sync().takeOver(toA, TIMEOUT);
+        return takeOver(toB, toA, TIMEOUT);
+    }
+
+    /** Throws the failure itself, without the wrapper of a future. */
+    private static Switched takeOver(KvClient site, KvClient from, Duration timeout) {
+        return BlockingCallAdapter.await(() -> site.sites().takeOver(from, timeout));
     }
 
     @Test
@@ -246,7 +252,7 @@ final class SiteSwitchTest {
     void takeOver_thisSiteStaysBehind_failsDefinitelyAndTheOtherOneLeads() {
         a.revision = 100 + PlannedSwitchover.MAX_BEHIND + 1;
 
-        assertThatThrownBy(() -> toB.sync().takeOver(toA, Duration.ofMillis(500)))
+        assertThatThrownBy(() -> takeOver(toB, toA, Duration.ofMillis(500)))
                 .isInstanceOf(DefiniteFailure.class)
                 .hasMessageContaining("10001 revisions behind");
         assertThat(a.yields).isEmpty();
@@ -256,7 +262,7 @@ final class SiteSwitchTest {
     void takeOver_thisSiteDoesNotReachTheOther_failsDefinitelyAndTheOtherOneLeads() {
         b.link = SourceLink.newBuilder().setFollows(true).build();
 
-        assertThatThrownBy(() -> toB.sync().takeOver(toA, Duration.ofMillis(500)))
+        assertThatThrownBy(() -> takeOver(toB, toA, Duration.ofMillis(500)))
                 .isInstanceOf(DefiniteFailure.class)
                 .hasMessageContaining("does not reach the other one");
         assertThat(a.yields).isEmpty();
@@ -266,7 +272,7 @@ final class SiteSwitchTest {
     void takeOver_theOtherSiteIsSilent_failsDefinitelyBeforeItsTimeIsUp() {
         a.close();
 
-        assertThatThrownBy(() -> toB.sync().takeOver(toA, Duration.ofHours(1)))
+        assertThatThrownBy(() -> takeOver(toB, toA, Duration.ofHours(1)))
                 .isInstanceOf(DefiniteFailure.class)
                 .hasMessageContaining("if it is lost, promote this one");
         assertThat(b.leads).hasValue(0);
@@ -276,7 +282,7 @@ final class SiteSwitchTest {
     void takeOver_secondHalfTakesTooLong_isUnknownAndSaysWhatFollows() {
         b.notYet = Status.UNAVAILABLE.withDescription("lockstep: still catching up");
 
-        assertThatThrownBy(() -> toB.sync().takeOver(toA, Duration.ofMillis(500)))
+        assertThatThrownBy(() -> takeOver(toB, toA, Duration.ofMillis(500)))
                 .isInstanceOf(UnknownOutcome.class)
                 .hasMessageContaining("repeat the call")
                 .hasMessageContaining("still catching up");
@@ -290,7 +296,7 @@ final class SiteSwitchTest {
         b.record = SiteRecord.getDefaultInstance();
 
         assertThatThrownBy(this::takeOver).isInstanceOf(DefiniteFailure.class).hasMessageContaining("does not follow");
-        assertThatThrownBy(() -> toA.sync().takeOver(toA, TIMEOUT))
+        assertThatThrownBy(() -> takeOver(toA, toA, TIMEOUT))
                 .isInstanceOf(DefiniteFailure.class)
                 .hasMessageContaining("same site");
         assertThat(a.yields).isEmpty();
@@ -301,7 +307,7 @@ final class SiteSwitchTest {
         Server etcd = FakeSite.serve(new FakeSite.Members());
         try (KvClient toEtcd =
                 KvClient.builder().endpoints("127.0.0.1:" + etcd.getPort()).build()) {
-            Switched done = toB.sync().takeOver(toEtcd, TIMEOUT);
+            Switched done = takeOver(toB, toEtcd, TIMEOUT);
 
             assertThat(b.leads).hasValue(1);
             assertThat(done.withoutWrites()).isEmpty();

@@ -61,8 +61,8 @@ final class StandbysTest {
     void write_firstEndpointIsOfAStandby_goesToTheSiteThatItNamesAndStaysThere() {
         aLeads();
         try (KvClient client = client(b1.endpoint(), b2.endpoint(), a1.endpoint(), a2.endpoint())) {
-            client.sync().put("k", "v");
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
+            client.keys().put("k", "v");
 
             assertThat(b1.refused).hasValue(1);
             assertThat(b2.refused).as("b1 has named the others").hasValue(0);
@@ -76,11 +76,11 @@ final class StandbysTest {
     void write_afterASwitch_goesToTheOtherSiteAndStaysThere() {
         aLeads();
         try (KvClient client = client(a1.endpoint(), a2.endpoint(), b1.endpoint(), b2.endpoint())) {
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
             bLeads();
 
-            client.sync().put("k", "v");
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
+            client.keys().put("k", "v");
 
             assertThat(a1.applied).hasValue(1);
             assertThat(a1.refused).hasValue(1);
@@ -96,14 +96,14 @@ final class StandbysTest {
         b1.follow("a1.internal:2379");
         b2.follow("a1.internal:2379");
         try (KvClient client = client(b1.endpoint(), a1.endpoint(), b2.endpoint(), a2.endpoint())) {
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
             a1.follow("b1.internal:2379");
             a2.follow("b1.internal:2379");
             b1.lead();
             b2.lead();
 
-            client.sync().put("k", "v");
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
+            client.keys().put("k", "v");
 
             assertThat(a1.applied).hasValue(1);
             assertThat(a1.refused).hasValue(1);
@@ -120,7 +120,7 @@ final class StandbysTest {
     void write_duringASwitch_waitsUntilASiteLeads() {
         bothFollow();
         try (KvClient client = client(a1.endpoint(), a2.endpoint(), b1.endpoint(), b2.endpoint())) {
-            CompletableFuture<?> put = client.put(KEY, KEY);
+            CompletableFuture<?> put = client.keys().async().put(KEY, KEY, PutOptions.DEFAULT);
             await().until(() -> a2.refused.get() > 0 && b2.refused.get() > 0);
             assertThat(put).isNotDone();
 
@@ -141,7 +141,7 @@ final class StandbysTest {
                 .endpoints(a1.endpoint(), b1.endpoint())
                 .retries(few)
                 .build()) {
-            assertThatThrownBy(() -> client.sync().put("k", "v"))
+            assertThatThrownBy(() -> client.keys().put("k", "v"))
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessageStartingWith(KvError.SITE_FOLLOWS.text());
         } finally {
@@ -154,7 +154,7 @@ final class StandbysTest {
         aLeads();
         try (KvClient client = client(b1.endpoint(), b2.endpoint(), a1.endpoint(), a2.endpoint())) {
             for (int i = 0; i < 5; i++) {
-                client.sync().get("k");
+                client.keys().read("k");
             }
 
             assertThat(b1.reads.get() + b2.reads.get())
@@ -176,7 +176,7 @@ final class StandbysTest {
                 .listener(attempts)
                 .build()) {
             for (int i = 0; i < 20; i++) {
-                client.sync().get("k");
+                client.keys().read("k");
             }
 
             assertThat(b1.reads).hasValue(20);
@@ -208,11 +208,11 @@ final class StandbysTest {
             await().atMost(Duration.ofSeconds(30)).until(() -> {
                 int before = b1.reads.get();
                 for (int i = 0; i < 5; i++) {
-                    client.sync().get(KEY, stale);
+                    client.keys().read(KEY, stale);
                 }
                 return b1.reads.get() == before + 5;
             });
-            client.sync().put("k", "v");
+            client.keys().put("k", "v");
 
             assertThat(b1.refused).as("it has said what it is").hasValue(0);
             assertThat(a1.applied).hasValue(1);
@@ -227,12 +227,12 @@ final class StandbysTest {
         b1.header = ResponseHeader.newBuilder().setClusterId(2).setRevision(50).build();
         b1.follow(a1.endpoint());
         try (KvClient client = client(b1.endpoint(), a1.endpoint())) {
-            client.sync().get("k");
-            client.sync().get("k");
+            client.keys().read("k");
+            client.keys().read("k");
             Session session = client.session(new Session.Token(1, 100));
 
             session.follow(new Session.Token(2, 50));
-            session.get(KEY).join();
+            session.keys().read(KEY, GetOptions.DEFAULT);
 
             assertThat(session.token().revision()).isEqualTo(100);
         } finally {

@@ -53,7 +53,7 @@ final class TwoSitesTest {
         toB = client(b.endpoints());
         both = client(
                 Stream.concat(a.endpoints().stream(), b.endpoints().stream()).toList());
-        toB.sync().followSite(toA.endpoints(), false);
+        toB.sites().follow(toA.endpoints(), false).join();
     }
 
     @AfterEach
@@ -75,7 +75,7 @@ final class TwoSitesTest {
     }
 
     private void awaitAtB(long revision) {
-        awaited().until(() -> toB.sync().siteStatus().revision() >= revision);
+        awaited().until(() -> toB.sites().status().join().revision() >= revision);
     }
 
     private static <A> A within(CompletableFuture<A> event) {
@@ -109,19 +109,23 @@ final class TwoSitesTest {
 
     private Heard watch(KvClient client, long fromRevision) {
         Heard heard = new Heard();
-        client.watch(
-                WatchCreateRequest.newBuilder()
-                        .setKey(PREFIX)
-                        .setRangeEnd(KeyRange.prefix(PREFIX).end())
-                        .setStartRevision(fromRevision)
-                        .build(),
-                heard);
+        client.raw()
+                .watch(
+                        WatchCreateRequest.newBuilder()
+                                .setKey(PREFIX)
+                                .setRangeEnd(KeyRange.prefix(PREFIX).end())
+                                .setStartRevision(fromRevision)
+                                .build(),
+                        heard);
         return heard;
     }
 
     private static long put(KvClient client, int number) {
         ByteString value = ByteString.copyFromUtf8(Integer.toString(number));
-        return client.put(PREFIX.concat(value), value).join().getHeader().getRevision();
+        return client.keys()
+                .put(PREFIX.concat(value), value, PutOptions.DEFAULT)
+                .revision()
+                .orElseThrow();
     }
 
     private static List<Integer> numbers(int count) {
@@ -143,7 +147,7 @@ final class TwoSitesTest {
             });
             awaited().until(() -> atTheStandby.values.size() > 100);
 
-            Switched done = toB.sync().takeOver(toA, TIMEOUT);
+            Switched done = toB.sites().takeOver(toA, TIMEOUT).join();
 
             assertThat(done.withoutWrites()).isPresent();
             awaited()
@@ -156,8 +160,8 @@ final class TwoSitesTest {
             assertThat(atTheStandby.values).isEqualTo(numbers(count));
             assertThat(atBoth.revisions).isEqualTo(atTheStandby.revisions);
         }
-        assertThat(toB.sync().siteStatus().role()).isEqualTo(Role.LEADS);
-        assertThat(toA.sync().siteStatus().role()).isEqualTo(Role.FOLLOWS);
+        assertThat(toB.sites().status().join().role()).isEqualTo(Role.LEADS);
+        assertThat(toA.sites().status().join().role()).isEqualTo(Role.FOLLOWS);
     }
 
     /** One more thread, which ends with the test. */
@@ -177,17 +181,17 @@ final class TwoSitesTest {
     @Test
     void plannedSwitch_ofASessionALeaseAndALock_allContinue() {
         Session session = both.session();
-        try (Lease lease = both.sync().openLease(Duration.ofSeconds(5));
-                Lock lock = both.sync().lock("jobs", lease, TIMEOUT)) {
-            session.put(PREFIX, PREFIX).join();
+        try (Lease lease = both.keys().openLease(Duration.ofSeconds(5));
+                Lock lock = both.keys().lock("jobs", lease, TIMEOUT)) {
+            session.keys().put(PREFIX, PREFIX, PutOptions.DEFAULT);
             awaitAtB(session.token().revision());
 
-            toB.sync().takeOver(toA, TIMEOUT);
+            toB.sites().takeOver(toA, TIMEOUT).join();
 
-            assertThat(session.get(PREFIX).join().getCount()).isEqualTo(1);
-            assertThat(both.sync()
+            assertThat(session.keys().read(PREFIX, GetOptions.DEFAULT).count()).isEqualTo(1);
+            assertThat(both.keys()
                             .commit(Txn.when(lock.held()).then(Op.put(PREFIX, PREFIX)))
-                            .getSucceeded())
+                            .succeeded())
                     .isTrue();
             long before = System.nanoTime();
             // Longer than its TTL: it lives only if it is renewed at b.
@@ -195,7 +199,8 @@ final class TwoSitesTest {
                     .until(() ->
                             System.nanoTime() - before > Duration.ofSeconds(7).toNanos() || !lease.isAlive());
             assertThat(lease.isAlive()).isTrue();
-            assertThat(toB.sync().leaseTimeToLive(lease.id(), false).getTTL()).isPositive();
+            assertThat(toB.leases().timeToLive(lease.id(), false).join().getTTL())
+                    .isPositive();
             assertThat(lock.isHeld()).isTrue();
         }
     }
@@ -205,9 +210,9 @@ final class TwoSitesTest {
         long shared = put(both, 0);
         awaitAtB(shared);
         Heard next = watch(both, shared + 1);
-        Lease keyed = both.sync().openLease(Duration.ofSeconds(9));
-        Lease empty = both.sync().openLease(Duration.ofSeconds(9));
-        Lock lock = both.sync().lock("jobs", keyed, TIMEOUT);
+        Lease keyed = both.keys().openLease(Duration.ofSeconds(9));
+        Lease empty = both.keys().openLease(Duration.ofSeconds(9));
+        Lock lock = both.keys().lock("jobs", keyed, TIMEOUT);
         awaitAtB(lock.revision());
 
         a.kill(0);
@@ -220,13 +225,13 @@ final class TwoSitesTest {
         assertThat(compacted).isBetween(shared + 1_000_000_000, revision);
         Heard again = watch(both, compacted);
         awaited().until(() -> again.values.equals(List.of(1)));
-        assertThat(both.sync().get("n/0").getCount()).isEqualTo(1);
+        assertThat(both.keys().read("n/0").count()).isEqualTo(1);
 
         within(empty.lost());
         assertThat(keyed.isAlive()).isTrue();
-        assertThat(both.sync()
+        assertThat(both.keys()
                         .commit(Txn.when(lock.held()).then(Op.put(PREFIX, PREFIX)))
-                        .getSucceeded())
+                        .succeeded())
                 .isTrue();
     }
 
@@ -235,15 +240,15 @@ final class TwoSitesTest {
     void promotion_whileTheOtherSiteRuns_endsWatchesThere() {
         awaitAtB(put(both, 0));
         // A site asks only those that it knows whether they have taken over.
-        awaited().until(() -> !toA.sync().siteStatus().standbys().isEmpty());
+        awaited().until(() -> !toA.sites().status().join().standbys().isEmpty());
         Heard heard = watch(both, 1);
         awaited().until(() -> heard.values.equals(List.of(0)));
 
-        toB.sync().promote(true);
+        toB.sites().promote(true).join();
         put(toB, 1);
 
         within(heard.compacted);
-        awaited().until(() -> toA.sync().siteStatus().role() == Role.SUPERSEDED);
+        awaited().until(() -> toA.sites().status().join().role() == Role.SUPERSEDED);
         assertThat(put(both, 2)).isGreaterThan(1_000_000_000);
     }
 
@@ -306,8 +311,8 @@ final class TwoSitesTest {
     private Promoted promote() {
         List<Promoted> done = new ArrayList<>();
         awaited()
-                .ignoreExceptionsInstanceOf(DefiniteFailure.class)
-                .until(() -> done.add(toB.sync().promote(false)));
+                .ignoreExceptionsMatching(failure -> failure.getCause() instanceof DefiniteFailure)
+                .until(() -> done.add(toB.sites().promote(false).join()));
         return done.get(0);
     }
 }

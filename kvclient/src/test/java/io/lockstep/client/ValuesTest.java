@@ -130,7 +130,7 @@ final class ValuesTest {
                 .build();
 
         assertThat(Acked.of(all))
-                .isEqualTo(new Acked(OptionalLong.of(42), List.of(0xcafeL)))
+                .isEqualTo(new Acked(OptionalLong.of(42), List.of(0xcafeL), List.of()))
                 .hasToString("committed as revision 42, not reported by cafe");
         assertThat(Acked.of(accepted).revision()).isEmpty();
         assertThat(Acked.of(accepted)).hasToString("accepted, and may be lost");

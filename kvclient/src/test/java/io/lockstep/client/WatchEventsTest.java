@@ -28,7 +28,7 @@ class WatchEventsTest extends OnThreeNodes {
     }
 
     private long put(String key, String value) {
-        return client.withPrefix("").put(key, value).revision().orElseThrow();
+        return client.keys().put(key, value).revision().orElseThrow();
     }
 
     private void awaitEvents(int count) {
@@ -37,7 +37,7 @@ class WatchEventsTest extends OnThreeNodes {
 
     @Test
     void watch_ofAPrefix_hearsWhatHappensBelowIt() {
-        try (Watch watch = client.watch("plain/", heard::add)) {
+        try (Watch watch = client.keys().watch("plain/", heard::add)) {
             put("plain/a", "1");
             awaitEvents(1);
         }
@@ -49,13 +49,13 @@ class WatchEventsTest extends OnThreeNodes {
     @Test
     void watch_withOptions_hasPreviousValuesAndProgress() {
         long from = put("team/k", "1");
-        client.sync().put("team/other", "1");
-        client.sync().put("team/k", "2");
-        client.sync().delete("team/k");
+        client.keys().put("team/other", "1");
+        client.keys().put("team/k", "2");
+        client.keys().delete("team/k");
         AtomicLong upTo = new AtomicLong();
         WatchOptions options = WatchOptions.key("k").from(from).previous().progress(upTo::set);
 
-        try (Watch watch = client.withPrefix("team/").watch(options, heard::add, ended::complete)) {
+        try (Watch watch = client.keys().withPrefix("team/").watch(options, heard::add, ended::complete)) {
             awaitEvents(3);
             await().atMost(TIMEOUT).until(() -> upTo.get() == heard.get(2).revision());
         }
@@ -70,9 +70,9 @@ class WatchEventsTest extends OnThreeNodes {
     @Test
     void watch_thatMissedCompactedChanges_endsWithThatFailure() {
         put("compacted", "1");
-        client.sync().compact(put("compacted", "2"), false);
+        client.maintenance().compact(put("compacted", "2"), false).join();
 
-        try (Watch watch = client.watch(WatchOptions.key("compacted").from(1), heard::add, ended::complete)) {
+        try (Watch watch = client.keys().watch(WatchOptions.key("compacted").from(1), heard::add, ended::complete)) {
             assertThat(ended.orTimeout(30, TimeUnit.SECONDS).join())
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessage("etcdserver: mvcc: required revision has been compacted")
@@ -87,8 +87,11 @@ class WatchEventsTest extends OnThreeNodes {
         CompletableFuture<Throwable> uncaught = new CompletableFuture<>();
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> uncaught.complete(failure));
-        try (Watch watch = client.watch(
-                WatchOptions.range(KeyRange.between("b", "a")).from(1), heard::add, WatchEventDispatcher::report)) {
+        try (Watch watch = client.keys()
+                .watch(
+                        WatchOptions.range(KeyRange.between("b", "a")).from(1),
+                        heard::add,
+                        WatchEventDispatcher::report)) {
             assertThat(uncaught.orTimeout(30, TimeUnit.SECONDS).join())
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessage("mvcc: watcher range is empty");
@@ -102,20 +105,21 @@ class WatchEventsTest extends OnThreeNodes {
         CompletableFuture<Throwable> uncaught = new CompletableFuture<>();
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> uncaught.complete(failure));
-        long from = client.withPrefix("")
+        long from = client.keys()
                 .commit(Txn.of(Op.put("thrown/a", "1"), Op.put("thrown/b", "1")))
                 .acked()
                 .revision()
                 .orElseThrow();
-        try (Watch watch = client.watch(
-                WatchOptions.prefix("thrown/").from(from),
-                event -> {
-                    heard.add(event);
-                    if (heard.size() == 1) {
-                        throw new IllegalStateException("a mistake");
-                    }
-                },
-                ended::complete)) {
+        try (Watch watch = client.keys()
+                .watch(
+                        WatchOptions.prefix("thrown/").from(from),
+                        event -> {
+                            heard.add(event);
+                            if (heard.size() == 1) {
+                                throw new IllegalStateException("a mistake");
+                            }
+                        },
+                        ended::complete)) {
             // First, since Awaitility has a handler of its own while it waits.
             assertThat(uncaught.orTimeout(30, TimeUnit.SECONDS).join()).hasMessage("a mistake");
             awaitEvents(2);
@@ -126,7 +130,7 @@ class WatchEventsTest extends OnThreeNodes {
 
     @Test
     void watch_closedByItsListener_deliversNothingMoreOfTheSameRevision() {
-        long from = client.withPrefix("")
+        long from = client.keys()
                 .commit(Txn.of(Op.put("closing/a", "1"), Op.put("closing/b", "1"), Op.put("closing/c", "1")))
                 .acked()
                 .revision()
@@ -134,17 +138,18 @@ class WatchEventsTest extends OnThreeNodes {
         CompletableFuture<Watch> own = new CompletableFuture<>();
         CompletableFuture<Long> delivered = new CompletableFuture<>();
         WatchOptions options = WatchOptions.prefix("closing/").from(from);
-        Watch watch = client.watch(
-                options,
-                event -> {
-                    heard.add(event);
-                    own.join().close();
-                },
-                ended::complete);
+        Watch watch = client.keys()
+                .watch(
+                        options,
+                        event -> {
+                            heard.add(event);
+                            own.join().close();
+                        },
+                        ended::complete);
         own.complete(watch);
 
         // A second watch of the same keys, so that the first one has had its time.
-        try (Watch second = client.watch(options.progress(delivered::complete), event -> {}, ended::complete)) {
+        try (Watch second = client.keys().watch(options.progress(delivered::complete), event -> {}, ended::complete)) {
             assertThat(delivered.orTimeout(30, TimeUnit.SECONDS).join()).isEqualTo(from);
             awaitEvents(1);
         }

@@ -63,7 +63,7 @@ class WatchTest extends OnThreeNodes {
     }
 
     private long put(String key, String value) {
-        return client.withTimeout(TIMEOUT).sync().put(key, value).getHeader().getRevision();
+        return client.withTimeout(TIMEOUT).keys().put(key, value).revision().orElseThrow();
     }
 
     private static WatchCreateRequest key(String key, long from) {
@@ -77,7 +77,7 @@ class WatchTest extends OnThreeNodes {
     void watch_whoseMemberDies_continuesElsewhereWithoutGapOrDouble() {
         long first = put("resumed", "0");
         Heard heard = new Heard();
-        try (Watch watch = client.watch(key("resumed", first), heard)) {
+        try (Watch watch = client.raw().watch(key("resumed", first), heard)) {
             for (int i = 1; i <= 10; i++) {
                 put("resumed", Integer.toString(i));
             }
@@ -86,7 +86,7 @@ class WatchTest extends OnThreeNodes {
             for (int member = 0; member < 3; member++) {
                 cluster.kill(member);
                 // A read is always retried, so after it the client has left the dead member.
-                client.withTimeout(TIMEOUT).sync().get("resumed");
+                client.withTimeout(TIMEOUT).keys().read("resumed");
                 for (int i = 0; i < 5; i++) {
                     put("resumed", Integer.toString(11 + member * 5 + i));
                 }
@@ -106,9 +106,9 @@ class WatchTest extends OnThreeNodes {
     void watch_ofACompactedRevision_isToldSo() {
         put("compacted", "1");
         long kept = put("compacted", "2");
-        client.sync().compact(kept, false);
+        client.maintenance().compact(kept, false).join();
         Heard heard = new Heard();
-        try (Watch watch = client.watch(key("compacted", 1), heard)) {
+        try (Watch watch = client.raw().watch(key("compacted", 1), heard)) {
             await().atMost(TIMEOUT).until(() -> !heard.compacted.isEmpty());
         }
         assertThat(heard.compacted.get(0).getCompactRevision()).isGreaterThanOrEqualTo(kept);
@@ -136,11 +136,14 @@ class WatchTest extends OnThreeNodes {
         List<Watch> watches = new ArrayList<>();
         try {
             for (int i = 0; i < 8; i++) {
-                watches.add(client.watch(key("blocked", from), blocked));
+                watches.add(client.raw().watch(key("blocked", from), blocked));
             }
             await().atMost(TIMEOUT).until(() -> blocked.waiting.get() == 8);
             ByteString value = ByteString.copyFromUtf8("1");
-            assertThat(client.put(ByteString.copyFromUtf8("free"), value).get(20, TimeUnit.SECONDS))
+            assertThat(client.keys()
+                            .async()
+                            .put("free", value, PutOptions.DEFAULT)
+                            .get(20, TimeUnit.SECONDS))
                     .isNotNull();
         } finally {
             blocked.open.countDown();
@@ -155,8 +158,8 @@ class WatchTest extends OnThreeNodes {
         Heard slow = new Heard();
         slow.open = new CountDownLatch(1);
         Heard quick = new Heard();
-        try (Watch one = client.watch(key("slow", from), slow);
-                Watch other = client.watch(key("slow", from), quick)) {
+        try (Watch one = client.raw().watch(key("slow", from), slow);
+                Watch other = client.raw().watch(key("slow", from), quick)) {
             for (int i = 1; i <= 20; i++) {
                 put("slow", Integer.toString(i));
             }

@@ -32,9 +32,9 @@ class WorkQueueTest extends OnThreeNodes {
 
     @Test
     void items_addedOneAfterTheOther_areTakenInThisOrder() {
-        WorkQueue queue = client.withPrefix("team/").queue("order");
+        WorkQueue queue = client.keys().withPrefix("team/").queue("order");
         Codec<Integer> codec = Codec.ofText(String::valueOf, Integer::valueOf);
-        try (Lease lease = client.sync().openLease(TTL)) {
+        try (Lease lease = client.keys().openLease(TTL)) {
             for (int i = 0; i < 20; i++) {
                 queue.add(i, codec);
             }
@@ -57,15 +57,15 @@ class WorkQueueTest extends OnThreeNodes {
 
     @Test
     void item_whoseTakerIsGone_comesBack() {
-        WorkQueue queue = client.sync().queue("back");
+        WorkQueue queue = client.keys().queue("back");
         queue.add("first");
-        try (Lease lease = client.sync().openLease(TTL)) {
-            Lease gone = client.sync().openLease(TTL);
+        try (Lease lease = client.keys().openLease(TTL)) {
+            Lease gone = client.keys().openLease(TTL);
             WorkQueue.Item lost = queue.take(gone, TIMEOUT).orElseThrow();
             CompletableFuture<Optional<WorkQueue.Item>> waiting =
                     CompletableFuture.supplyAsync(() -> queue.take(lease, TIMEOUT));
             await().atMost(TIMEOUT)
-                    .until(() -> !client.sync()
+                    .until(() -> !client.keys()
                             .list("back.queue/takers/")
                             .keyValues()
                             .isEmpty());
@@ -73,10 +73,8 @@ class WorkQueueTest extends OnThreeNodes {
             WorkQueue.Item again = waiting.join().orElseThrow();
             assertThat(again.value()).isEqualTo("first");
             assertThatThrownBy(lost::done).isInstanceOf(DefiniteFailure.class);
-            assertThat(client.sync().commit(Txn.when(lost.held())).getSucceeded())
-                    .isFalse();
-            assertThat(client.sync().commit(Txn.when(again.held())).getSucceeded())
-                    .isTrue();
+            assertThat(client.keys().commit(Txn.when(lost.held())).succeeded()).isFalse();
+            assertThat(client.keys().commit(Txn.when(again.held())).succeeded()).isTrue();
             again.release();
             assertThat(queue.take(lease, TIMEOUT)).isPresent();
         }
@@ -84,9 +82,9 @@ class WorkQueueTest extends OnThreeNodes {
 
     @Test
     void item_isFinishedTogetherWithATransaction_orNeither() {
-        WorkQueue queue = client.withPrefix("both/").queue("jobs");
+        WorkQueue queue = client.keys().withPrefix("both/").queue("jobs");
         queue.add("job");
-        try (Lease lease = client.sync().openLease(TTL)) {
+        try (Lease lease = client.keys().openLease(TTL)) {
             WorkQueue.Item item = queue.take(lease, TIMEOUT).orElseThrow();
             assertThat(item.done(Txn.when(Compare.exists("nobody"))
                             .then(Op.put("then", "1"))
@@ -96,16 +94,16 @@ class WorkQueueTest extends OnThreeNodes {
             assertThat(item.done(Txn.when(Compare.exists("otherwise")).then(Op.put("then", "1"))))
                     .isTrue();
             assertThat(queue.length()).isZero();
-            assertThat(client.sync().getString("both/then")).contains("1");
+            assertThat(client.keys().get("both/then")).contains("1");
         }
     }
 
     @Test
     void items_ofManyTakersAndAdders_areEachFinishedOnce() {
-        WorkQueue queue = client.sync().queue("many");
+        WorkQueue queue = client.keys().queue("many");
         List<String> finished = new CopyOnWriteArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(12);
-        try (Lease lease = client.sync().openLease(TTL)) {
+        try (Lease lease = client.keys().openLease(TTL)) {
             List<CompletableFuture<Void>> all = new ArrayList<>();
             for (int thread = 0; thread < 8; thread++) {
                 all.add(CompletableFuture.runAsync(
@@ -143,22 +141,22 @@ class WorkQueueTest extends OnThreeNodes {
                             }
                         })
                         .build();
-                Lease lease = client.sync().openLease(TTL)) {
-            WorkQueue queue = counted.sync().queue("herd");
+                Lease lease = client.keys().openLease(TTL)) {
+            WorkQueue queue = counted.keys().queue("herd");
             List<CompletableFuture<Optional<WorkQueue.Item>>> takers = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
                 takers.add(CompletableFuture.supplyAsync(() -> queue.take(lease, TIMEOUT), threads));
             }
             await().atMost(TIMEOUT)
-                    .until(() -> client.sync().list("herd.queue/takers/").count() == 20);
+                    .until(() -> client.keys().list("herd.queue/takers/").count() == 20);
             AtomicInteger before = new AtomicInteger();
             await().atMost(TIMEOUT)
                     .during(Duration.ofMillis(500))
                     .until(() -> before.getAndSet(calls.get()) == calls.get());
-            client.sync().queue("herd").add("one");
+            client.keys().queue("herd").add("one");
             await().atMost(TIMEOUT)
                     .until(() -> takers.stream().anyMatch(CompletableFuture::isDone)
-                            && client.sync().list("herd.queue/takers/").count() == 19);
+                            && client.keys().list("herd.queue/takers/").count() == 19);
             assertThat(calls.get() - before.get()).isLessThan(10);
         } finally {
             threads.shutdown();
@@ -167,8 +165,8 @@ class WorkQueueTest extends OnThreeNodes {
 
     @Test
     void taker_thatIsInterrupted_leavesTheItemToOthers() throws InterruptedException {
-        WorkQueue queue = client.sync().queue("interrupted");
-        try (Lease lease = client.sync().openLease(TTL)) {
+        WorkQueue queue = client.keys().queue("interrupted");
+        try (Lease lease = client.keys().openLease(TTL)) {
             AtomicBoolean cancelled = new AtomicBoolean();
             Thread taker = new Thread(() -> {
                 try {
@@ -179,12 +177,12 @@ class WorkQueueTest extends OnThreeNodes {
             });
             taker.start();
             await().atMost(TIMEOUT)
-                    .until(() -> client.sync().list("interrupted.queue/takers/").count() == 1);
+                    .until(() -> client.keys().list("interrupted.queue/takers/").count() == 1);
             taker.interrupt();
             taker.join();
             assertThat(cancelled).isTrue();
             await().atMost(TIMEOUT)
-                    .until(() -> client.sync().list("interrupted.queue/takers/").count() == 0);
+                    .until(() -> client.keys().list("interrupted.queue/takers/").count() == 0);
             queue.add("left");
             assertThat(queue.take(lease, TIMEOUT)).isPresent();
         }

@@ -157,7 +157,6 @@ final class WrongArgumentsTest {
         }
     }
 
-    @SuppressWarnings("deprecation")
     private void addSamples() throws Exception {
         Keyspace keys = client.keys();
         Lease lease = keys.openLease(LONG);
@@ -166,7 +165,7 @@ final class WrongArgumentsTest {
         samples.addAll(List.of("a", ByteString.copyFromUtf8("a"), Duration.ofSeconds(1), Instant.EPOCH, Path.of("a")));
         samples.addAll(
                 List.of(List.of(), Set.of(), Optional.empty(), TimeUnit.MILLISECONDS, OutputStream.nullOutputStream()));
-        samples.addAll(List.of(client, client.sync(), client.raw(), client.auth(), client.cluster(), client.locks()));
+        samples.addAll(List.of(client, client.raw(), client.auth(), client.cluster()));
         samples.addAll(List.of(client.leases(), client.elections(), client.maintenance(), client.sites()));
         samples.addAll(
                 List.of(client.shares(), client.session(), client.endpoints().get(0), KvClient.builder()));
@@ -175,7 +174,7 @@ final class WrongArgumentsTest {
         samples.addAll(List.of(keys.mutex("m"), keys.latch("l"), keys.barrier("b", 1), keys.replica("r")));
         samples.addAll(List.of(keys.campaign("e", "me", lease, LONG), Codec.ofText(String::valueOf, text -> text)));
         samples.addAll(List.of(Compare.value("a"), Txn.of(), WatchOptions.key("a"), Consistency.stale()));
-        samples.addAll(List.of(Compare.exists("a"), Compare.version("a"), keys.counter("c"), Op.get("a")));
+        samples.addAll(List.of(Compare.exists("a"), Compare.version("a"), Op.get("a")));
     }
 
     private Object[] samples(Class<?>[] types) throws ReflectiveOperationException {

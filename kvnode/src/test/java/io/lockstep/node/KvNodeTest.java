@@ -23,6 +23,9 @@ import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;
+import io.lockstep.node.config.Ports;
+import io.lockstep.node.config.Recovery;
+import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.proto.host.PortProbe;
 import java.io.IOException;
@@ -84,7 +87,10 @@ class KvNodeTest {
                 Upkeep.DEFAULT,
                 AuthSettings.DEFAULT,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                SiteAccess.NONE,
+                Recovery.NONE,
+                Ports.DEFAULT);
     }
 
     private static void put(KvNode node, String key, String value) {
@@ -206,7 +212,10 @@ class KvNodeTest {
                 config.upkeep(),
                 config.auth(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                SiteAccess.NONE,
+                Recovery.NONE,
+                Ports.DEFAULT);
         try (KvNode node = KvNode.start(other, NO_FATAL)) {
             assertThat(node.memberId()).isEqualTo(memberId);
             assertThat(get(node, "k")).isEqualTo("v");

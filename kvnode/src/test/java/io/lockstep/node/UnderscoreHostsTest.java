@@ -112,7 +112,8 @@ class UnderscoreHostsTest {
             Path key = folder.resolve(number + ".key");
             ca.issue("n" + number, "app_etcd_" + number).writeTo(certificate, key);
             return NodeConfig.embedded(folder.resolve("n" + number))
-                    .limits(new NodeLimits(1 << 20, 128, 100, 10, 1 << 20, 0, Duration.ofMinutes(10), 1))
+                    .limits(new NodeLimits(
+                            1 << 20, 128, 100, 10, 1 << 20, 0, Duration.ofMinutes(10), 1, Duration.ZERO, Duration.ZERO))
                     .peerTls(new TlsFiles(certificate, key, Optional.of(ca.writeTo(folder.resolve(number + ".ca")))));
         }
     }

@@ -2,7 +2,6 @@ package io.lockstep.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.client.ClientTls;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
@@ -35,7 +34,7 @@ class CertificateTableOfClientsTest {
         assertVerdicts(address -> {
             KvClient client =
                     KvClient.builder().endpoints("https://" + address).tls(tls).build();
-            client.get(ByteString.copyFromUtf8("a"));
+            client.keys().async().read("a");
             return client;
         });
     }

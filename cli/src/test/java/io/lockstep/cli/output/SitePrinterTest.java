@@ -17,19 +17,48 @@ final class SitePrinterTest {
     private static final Site A = new Site(7, List.of(Endpoint.parse("10.0.0.1:2379")));
 
     private static SiteView follower(long copied, Link link) {
-        SiteStatus status =
-                new SiteStatus(8, 1, 88_112, Role.FOLLOWS, 3, Optional.of(A), List.of(), 0, copied, Optional.of(link));
+        SiteStatus status = new SiteStatus(
+                8,
+                1,
+                88_112,
+                Role.FOLLOWS,
+                3,
+                Optional.of(A),
+                List.of(),
+                0,
+                copied,
+                Optional.of(link),
+                Optional.empty(),
+                List.of(),
+                0,
+                false,
+                List.of());
         return new SiteView("b", "a", status, OptionalLong.of(41), List.of(), List.of(), List.of(), List.of());
     }
 
     private static Link link(boolean connected, long newest, String problem) {
         Optional<String> why = Optional.of(problem).filter(text -> !text.isEmpty());
-        return new Link(true, connected, false, newest, Optional.of(Duration.ofMillis(2_100)), why, 0, 999);
+        return new Link(
+                true, connected, false, newest, Optional.of(Duration.ofMillis(2_100)), why, 0, 999, Optional.empty());
     }
 
     private static SiteView leader(List<SiteView> standbys, List<String> silent) {
-        SiteStatus status =
-                new SiteStatus(7, 1, 88_112, Role.LEADS, 0, Optional.empty(), List.of(), 0, 0, Optional.empty());
+        SiteStatus status = new SiteStatus(
+                7,
+                1,
+                88_112,
+                Role.LEADS,
+                0,
+                Optional.empty(),
+                List.of(),
+                0,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                0,
+                false,
+                List.of());
         return new SiteView("a", "", status, OptionalLong.of(0), standbys, silent, List.of(), List.of());
     }
 

@@ -80,8 +80,8 @@ final class PagedKeyReaderTest {
                 client.raw().txn(puts.build()).join();
             }
             client.keys().put("kept", "old");
-            long deletion =
-                    client.delete(KeyRange.prefix("gone")).join().getHeader().getRevision();
+            client.keys().delete(KeyRange.prefix("gone"));
+            long deletion = client.keys().read("kept").served().revision();
             client.keys().put("kept", "new");
             calls.set(0);
 

@@ -126,7 +126,7 @@ final class ShellTerminalTest {
 
                 shell.type("watch a\r");
                 await().atMost(TIMEOUT).until(() -> {
-                    client.sync().put("a", "seen");
+                    client.keys().put("a", "seen");
                     return shell.since().contains("PUT\r\na\r\nseen\r\n");
                 });
                 shell.type(Character.toString(CTRL_C));
@@ -149,7 +149,7 @@ final class ShellTerminalTest {
 
                 assertThat(shell.end()).isEqualTo(2);
             }
-            assertThat(client.sync().get("typed").getKvs(0).getValue().toStringUtf8())
+            assertThat(client.keys().read("typed").first().orElseThrow().value())
                     .isEqualTo("in quotes");
         }
         Path history = directory.resolve("lockstep").resolve("kv-history");

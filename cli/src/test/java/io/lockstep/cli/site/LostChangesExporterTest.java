@@ -47,7 +47,7 @@ final class LostChangesExporterTest {
         put("ends", 0x1a);
         put("deleted", 0x1b);
         site.leases().revoke(0x1a).join();
-        site.sync().delete("deleted");
+        site.keys().delete("deleted");
         try (EmbeddedCluster other = EmbeddedCluster.start(1)) {
             assertThat(kv(other, "site", "follow", cluster.endpoint(0)).exitCode())
                     .isZero();
@@ -69,8 +69,8 @@ final class LostChangesExporterTest {
     void write_nothingSharedAndHistoryCompacted_listsAllKeys() {
         put("a/1", 0);
         put("a/2", 0);
-        site.compact(3, true).join();
-        site.delete(KeyRange.prefix("a/")).join();
+        site.maintenance().compact(3, true).join();
+        site.keys().delete(KeyRange.prefix("a/"));
 
         assertThat(list(0).lines())
                 .containsExactly(
@@ -84,7 +84,7 @@ final class LostChangesExporterTest {
     void write_historyIsCompactedWhileTheReaderPauses_fails() {
         // More than fits into the buffers between the site and the command.
         for (int i = 0; i < 30; i++) {
-            site.sync().put("large", "x".repeat(1 << 20));
+            site.keys().put("large", "x".repeat(1 << 20));
         }
         OutputStream pausing = new OutputStream() {
             private boolean compacted;
@@ -93,7 +93,7 @@ final class LostChangesExporterTest {
             public void write(int ignored) {
                 if (!compacted) {
                     compacted = true;
-                    site.compact(31, true).join();
+                    site.maintenance().compact(31, true).join();
                 }
             }
         };
@@ -105,10 +105,10 @@ final class LostChangesExporterTest {
     @Test
     void write_revisionTooLargeForAWatch_listsItAndThoseAroundIt() {
         for (int i = 0; i < 65; i++) {
-            site.sync().put("large/" + i, "x".repeat(1 << 20));
+            site.keys().put("large/" + i, "x".repeat(1 << 20));
         }
         put("before", 0);
-        site.delete(KeyRange.prefix("large/")).join();
+        site.keys().delete(KeyRange.prefix("large/"));
         put("after", 0);
 
         assertThat(LostChangesExporter.write(site, 66, Optional.empty(), OutputStream.nullOutputStream()))
@@ -139,8 +139,8 @@ final class LostChangesExporterTest {
     void lost_atAnEtcd_saysWhatWorksThere() throws IOException {
         try (RealEtcd etcd = RealEtcd.start(directory);
                 KvClient client = KvClient.builder().endpoints(etcd.endpoint()).build()) {
-            client.withTimeout(Duration.ofSeconds(60)).sync().put("k", "1");
-            client.sync().put("k", "2");
+            client.withTimeout(Duration.ofSeconds(60)).keys().put("k", "1");
+            client.keys().put("k", "2");
             KvRun kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", etcd.endpoint()), directory);
 
             assertThat(kv.run("site", "lost").err()).contains("is an etcd", "kv site lost --since");
@@ -149,7 +149,7 @@ final class LostChangesExporterTest {
     }
 
     private void put(String key, long lease) {
-        site.put(putRequest(key, "", lease)).join();
+        site.raw().put(putRequest(key, "", lease)).join();
     }
 
     private String list(long after) {

@@ -13,10 +13,14 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.cli.KvRun;
 import io.lockstep.cli.output.LostChange;
 import io.lockstep.cli.scan.PagedKeyReader;
+import io.lockstep.client.GetOptions;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.PutOptions;
+import io.lockstep.fixtures.Requests;
 import io.lockstep.fixtures.RewrittenAnswers;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.error.KvError;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
@@ -58,7 +62,7 @@ final class SiteReplayTest {
 
     @BeforeEach
     void empty() {
-        site.delete(KeyRange.prefix("")).join();
+        site.keys().delete(KeyRange.prefix(""));
     }
 
     @Test
@@ -67,14 +71,14 @@ final class SiteReplayTest {
                 KvClient lost = KvClient.builder().endpoints(old.endpoint(0)).build()) {
             long shared;
             do {
-                shared = lost.sync().put("shared", "1").getHeader().getRevision();
+                shared = lost.keys().put("shared", "1").revision().orElseThrow();
             } while (shared < revision());
-            lost.sync().put("new", "1");
-            lost.sync().put("new", "Müller\n<\u202e");
+            lost.keys().put("new", "1");
+            lost.keys().put("new", "Müller\n<\u202e");
             ByteString noText = ByteString.copyFrom(new byte[] {(byte) 0xff});
-            lost.put(noText, noText).join();
-            lost.sync().put("gone", "");
-            lost.sync().delete("gone");
+            lost.keys().put(noText, noText, PutOptions.DEFAULT);
+            lost.keys().put("gone", "");
+            lost.keys().delete("gone");
             String list = kv().run("site", "lost", "--since", "" + shared, "--endpoints", old.endpoint(0))
                     .out();
             Files.writeString(directory.resolve("lost"), list, ISO_8859_1);
@@ -88,7 +92,7 @@ final class SiteReplayTest {
         assertThat(kv().run("site", "replay", "lost"))
                 .isEqualTo(done("5 changes: 3 written, 2 already there, 0 skipped, 0 in conflict"));
         assertThat(get("new")).contains("Müller\n<\u202e");
-        assertThat(site.find("gone").join()).isEmpty();
+        assertThat(site.keys().read("gone").first()).isEmpty();
         assertThat(kv().run("site", "replay", "lost"))
                 .isEqualTo(done("5 changes: 0 written, 5 already there, 0 skipped, 0 in conflict"));
         assertThat(revision()).isEqualTo(before + 1);
@@ -98,7 +102,7 @@ final class SiteReplayTest {
     void replay_againAfterAClientHasDeletedAKey_doesNotBringItBack() {
         String list = creations(revision() + 1, "a", "c");
         assertThat(replay(list)).isEqualTo(done("2 changes: 2 written, 0 already there, 0 skipped, 0 in conflict"));
-        site.sync().delete("a");
+        site.keys().delete("a");
         long later = put("b", "1");
 
         assertThat(replay(list).out()).endsWith("2 changes: 0 written, 1 already there, 0 skipped, 1 in conflict\n");
@@ -171,7 +175,7 @@ final class SiteReplayTest {
                     directory.resolve("lost"),
                     kv().run("site", "lost", "--since", "" + shared).out(),
                     ISO_8859_1);
-            site.sync().delete("carts/deleted");
+            site.keys().delete("carts/deleted");
 
             assertThat(kv().run("site", "replay", "lost").out())
                     .endsWith("1 changes: 0 written, 0 already there, 0 skipped, 1 in conflict\n");
@@ -214,7 +218,7 @@ final class SiteReplayTest {
     void replay_keysWithLeasesAndExpiries_areSkipped() {
         site.leases().grant(600, 7).join();
         for (String key : List.of("expired", "released", "unlisted")) {
-            site.put(putRequest(key, "", 7)).join();
+            site.raw().put(putRequest(key, "", 7)).join();
         }
 
         KvRun.Result result = replay("""
@@ -265,26 +269,32 @@ final class SiteReplayTest {
     }
 
     @Test
-    void searchAndHistory_largeRevisionWithoutAReason_doNotTakeItForCompacted() {
+    void searchAndHistory_largeRevision_doNotTakeItForCompacted() {
         List<ByteString> keys = List.of(ByteString.copyFromUtf8("a"), ByteString.copyFromUtf8("b"));
-        keys.forEach(key -> site.put(key, key).join());
-        long deletion = site.delete(KeyRange.prefix("")).join().getHeader().getRevision();
-        var asInOldReleases = new RewrittenAnswers<>(
+        keys.forEach(key -> site.keys().put(key, key, PutOptions.DEFAULT));
+        long deletion = site.raw()
+                .delete(Requests.deleteEverything())
+                .join()
+                .getHeader()
+                .getRevision();
+        var tooLarge = new RewrittenAnswers<>(
                 WatchResponse.class,
                 answer -> answer.getEventsCount() < 2
                         ? answer
                         : answer.toBuilder()
                                 .clearEvents()
                                 .setCanceled(true)
+                                .setCancelReason(KvError.REVISION_TOO_LARGE.text())
                                 .setCompactRevision(deletion + 1)
                                 .build());
 
-        try (KvClient old = KvClient.builder()
+        try (KvClient limited = KvClient.builder()
                 .endpoints(cluster.endpoint(0))
-                .interceptors(asInOldReleases)
+                .interceptors(tooLarge)
                 .build()) {
-            assertThat(new DeletionHistorySearch(old, keys, deletion).found()).hasSameElementsAs(keys);
-            assertThatThrownBy(() -> old.keys().history(KeyRange.prefix(""), deletion, 0, change -> {}))
+            assertThat(new DeletionHistorySearch(limited, keys, deletion).found())
+                    .hasSameElementsAs(keys);
+            assertThatThrownBy(() -> limited.keys().history(KeyRange.prefix(""), deletion, 0, change -> {}))
                     .hasMessageContaining("start at revision " + (deletion + 1));
         }
     }
@@ -345,15 +355,18 @@ final class SiteReplayTest {
     }
 
     private static long put(String key, String value) {
-        return site.sync().put(key, value).getHeader().getRevision();
+        return site.keys().put(key, value).revision().orElseThrow();
     }
 
     private static Optional<String> get(String key) {
-        return site.getString(key).join();
+        return site.keys().get(key);
     }
 
     private static long revision() {
-        return site.get(PagedKeyReader.ZERO).join().getHeader().getRevision();
+        return site.keys()
+                .read(PagedKeyReader.ZERO, GetOptions.DEFAULT)
+                .served()
+                .revision();
     }
 
     private KvRun.Result replay(String list) {

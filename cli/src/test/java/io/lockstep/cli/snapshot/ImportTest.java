@@ -18,7 +18,9 @@ import io.lockstep.cli.KvRun;
 import io.lockstep.cli.RealEtcd;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.OutputFile;
+import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.PutOptions;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchListener;
 import io.lockstep.node.KvNode;
@@ -57,8 +59,8 @@ class ImportTest {
     }
 
     private static List<KeyValue> all(KvClient client) {
-        return client.range(
-                        RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build())
+        return client.raw()
+                .range(RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build())
                 .join()
                 .getKvsList();
     }
@@ -86,7 +88,7 @@ class ImportTest {
                 .setRangeEnd(ZERO)
                 .setStartRevision(revision)
                 .build();
-        try (Watch watch = client.watch(everything, listener)) {
+        try (Watch watch = client.raw().watch(everything, listener)) {
             return first.get(20, TimeUnit.SECONDS).getEventsList();
         }
     }
@@ -96,8 +98,7 @@ class ImportTest {
         try (RealEtcd etcd = RealEtcd.start(directory);
                 KvClient source = client(etcd.endpoint())) {
             for (int i = 0; i < 1_500; i++) {
-                source.put(ByteString.copyFromUtf8("key/" + i % 700), ByteString.copyFromUtf8("value " + i))
-                        .join();
+                source.keys().put("key/" + i % 700, "value " + i);
             }
             source.leases().grant(700, 77).join();
             assertThat(etcd.etcdctl("", "put", "leased", "x", "--lease=4d").exitCode())
@@ -152,8 +153,8 @@ class ImportTest {
                 assertThat(lease.getKeysList()).containsExactly(ByteString.copyFromUtf8("leased"));
 
                 ByteString key = ByteString.copyFromUtf8("key/2");
-                source.put(key, key).join();
-                copy.put(key, key).join();
+                source.keys().put(key, key, PutOptions.DEFAULT);
+                copy.keys().put(key, key, PutOptions.DEFAULT);
                 assertThat(all(copy)).as("and go on alike").isEqualTo(all(source));
             }
         }
@@ -164,7 +165,7 @@ class ImportTest {
         try (RealEtcd etcd = RealEtcd.start(directory);
                 KvClient source = client(etcd.endpoint())) {
             for (int i = 0; i < 300; i++) {
-                source.put(ByteString.copyFromUtf8("key/" + i), ZERO).join();
+                source.keys().put("key/" + i, ZERO, PutOptions.DEFAULT);
             }
             AtomicInteger pages = new AtomicInteger();
             ClientInterceptor compactsBeforeTheSecondPage = new ClientInterceptor() {
@@ -172,11 +173,11 @@ class ImportTest {
                 public <Q, A> ClientCall<Q, A> interceptCall(
                         MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
                     if (method.getBareMethodName().equals("Range") && pages.incrementAndGet() == 3) {
-                        long revision = source.put(ZERO, ZERO)
-                                .thenCompose(put -> source.compact(
-                                                put.getHeader().getRevision(), false)
-                                        .thenApply(done -> put.getHeader().getRevision()))
-                                .join();
+                        long revision = source.keys()
+                                .put(ZERO, ZERO, PutOptions.DEFAULT)
+                                .revision()
+                                .orElseThrow();
+                        source.maintenance().compact(revision, false).join();
                         assertThat(revision).isEqualTo(302);
                     }
                     return next.newCall(method, options);
@@ -202,6 +203,6 @@ class ImportTest {
     }
 
     private static long newest(KvClient client) {
-        return client.get(ZERO).join().getHeader().getRevision();
+        return client.keys().read(ZERO, GetOptions.DEFAULT).served().revision();
     }
 }

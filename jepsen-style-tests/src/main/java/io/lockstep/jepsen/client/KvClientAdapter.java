@@ -12,16 +12,19 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
+import io.lockstep.client.Acked;
 import io.lockstep.client.ClientException;
+import io.lockstep.client.Found;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.Served;
 import io.lockstep.client.Session;
 import io.lockstep.client.UnknownOutcome;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Outcome;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Lockstep's Java client, connected to one node. In a session, the adapters of all nodes share one token. */
@@ -101,33 +104,41 @@ public final class KvClientAdapter implements ClientAdapter {
 
     private record InSession(KvClient client, Session session, SessionToken token, boolean keepsToken) {
         Answer write(Action.Write write) {
-            ByteString key = ByteString.copyFromUtf8(write.key());
-            ByteString value = ByteString.copyFromUtf8(write.value());
-            PutResponse done = session.put(key, value).join();
-            token.note(done.getHeader().getClusterId(), done.getHeader().getRevision());
-            return new Answer(done.getHeader().getRevision(), true, List.of());
+            Acked done = session.keys().async().put(write.key(), write.value()).join();
+            long revision = done.revision().orElseThrow();
+            token.note(session.token().clusterId(), revision);
+            return new Answer(revision, true, List.of());
         }
 
         Answer read(Action read) {
-            ByteString key = ByteString.copyFromUtf8(read.key());
-            RangeResponse found = ask(key).join();
-            token.note(found.getHeader().getClusterId(), found.getHeader().getRevision());
-            return ActionTranslator.answer(found);
+            return keepsToken ? readWithToken(read.key()) : readStale(read.key());
         }
 
-        private CompletableFuture<RangeResponse> ask(ByteString key) {
-            if (!keepsToken) {
-                return client.raw()
-                        .range(RangeRequest.newBuilder()
-                                .setKey(key)
-                                .setSerializable(true)
-                                .build());
-            }
+        private Answer readWithToken(String key) {
             Session.Token seen = token.toKvClient();
             if (seen.revision() > 0) {
                 session.follow(seen);
             }
-            return session.get(key);
+            Found found = session.keys().async().read(key).join();
+            Served served = found.served();
+            token.note(session.token().clusterId(), served.revision());
+            List<KeyVersion> versions = found.keyValues().stream()
+                    .map(each -> new KeyVersion(
+                            each.key(), each.value(), each.createRevision(), each.modRevision(), each.version()))
+                    .toList();
+            return new Answer(
+                    served.revision(),
+                    true,
+                    versions,
+                    served.staleness().map(Duration::toMillis).orElse(Answer.UNPROVEN));
+        }
+
+        private Answer readStale(String key) {
+            RangeRequest stale = RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8(key))
+                    .setSerializable(true)
+                    .build();
+            return ActionTranslator.answer(client.raw().range(stale).join());
         }
     }
 

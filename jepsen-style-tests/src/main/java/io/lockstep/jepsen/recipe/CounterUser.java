@@ -1,6 +1,5 @@
 package io.lockstep.jepsen.recipe;
 
-import io.lockstep.client.Counter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,12 +11,10 @@ final class CounterUser implements Runnable {
     private static final int ONE_IN_SO_MANY_READS = 5;
 
     private final RecipeUserContext context;
-    private final Counter counter;
     private final List<CounterCall> additions = new ArrayList<>(); // written by this thread, read after it has ended
 
     CounterUser(RecipeUserContext context) {
         this.context = context;
-        this.counter = context.keys().counter(NAME);
     }
 
     List<CounterCall> additions() {
@@ -32,13 +29,14 @@ final class CounterUser implements Runnable {
                 read();
             } else {
                 int amount = 1 + context.random().nextInt(MAX_AMOUNT);
-                additions.add(CounterCall.of(amount, () -> counter.add(amount)));
+                additions.add(CounterCall.of(amount, () -> context.keys().add(NAME, amount)));
             }
         });
     }
 
     /** Records a read of the counter. After the last addition, a read must show the sum of all. */
     void read() {
-        additions.add(CounterCall.of(0, counter::get));
+        additions.add(CounterCall.of(
+                0, () -> context.keys().get(NAME).map(Long::parseLong).orElse(0L)));
     }
 }

@@ -313,7 +313,7 @@ final class MixedVersionsTest {
                 .endpoints(HOST + ":" + clientPorts.get(member))
                 .numberedWrites(false)
                 .build()) {
-            client.delete(ByteString.copyFromUtf8(Release.NEWEST_KEY)).join();
+            client.keys().async().delete(Release.NEWEST_KEY).join();
             return true;
         }
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.client.Conflict;
-import io.lockstep.client.KeyRange;
 import io.lockstep.client.PutOptions;
 import io.lockstep.client.ShareOptions;
 import io.lockstep.client.SharedPrefix;
@@ -186,17 +186,28 @@ final class SitesUpgradeTest {
         ByteString key = ByteString.copyFromUtf8("leased");
         for (int ttl : List.of(600, 900)) {
             a.client.leases().grant(ttl, 7).join();
-            a.client.put(key, key, PutOptions.DEFAULT.lease(7)).join();
-            a.client.put(key, key).join();
+            a.client.keys().async().put(key, key, PutOptions.DEFAULT.lease(7)).join();
+            a.client.keys().async().put(key, key, PutOptions.DEFAULT).join();
             b.awaitReads();
             a.client.leases().revoke(7).join();
         }
         for (int i = 0; i < 9; i++) {
-            a.client.put("large/" + i + "x".repeat(1_000_000), "").join();
+            a.client
+                    .keys()
+                    .async()
+                    .put("large/" + i + "x".repeat(1_000_000), "")
+                    .join();
         }
 
-        long large =
-                a.client.delete(KeyRange.prefix("large/")).join().getHeader().getRevision();
+        long large = a.client
+                .raw()
+                .delete(DeleteRangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("large/"))
+                        .setRangeEnd(ByteString.copyFromUtf8("large0"))
+                        .build())
+                .join()
+                .getHeader()
+                .getRevision();
 
         MixedVersionsTest.until(() ->
                 b.status().link().flatMap(SiteStatus.Link::problem).orElse("").contains("larger than 8 MiB"));
@@ -227,7 +238,8 @@ final class SitesUpgradeTest {
         a.runRelease(released);
 
         MixedVersionsTest.until(() -> a.status().role() == Role.SUPERSEDED);
-        assertThatThrownBy(() -> a.client.put("late", "").join()).hasMessageContaining("another site has taken over");
+        assertThatThrownBy(() -> a.client.keys().async().put("late", "").join())
+                .hasMessageContaining("another site has taken over");
         assertThat(a.acknowledged).hasSize(before);
         b.awaitWrites(WRITES_A_STEP);
     }

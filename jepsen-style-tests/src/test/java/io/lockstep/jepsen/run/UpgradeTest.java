@@ -3,7 +3,6 @@ package io.lockstep.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.client.KvClient;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.MachineCapability;
@@ -106,7 +105,7 @@ final class UpgradeTest {
                 .endpoints(cluster.clientTarget(node))
                 .numberedWrites(false)
                 .build()) {
-            client.delete(ByteString.copyFromUtf8(Release.NEWEST_KEY)).join();
+            client.keys().async().delete(Release.NEWEST_KEY).join();
         }
     }
 

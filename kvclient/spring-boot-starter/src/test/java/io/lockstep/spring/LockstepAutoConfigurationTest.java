@@ -8,8 +8,8 @@ import io.lockstep.client.CallReport;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.ClientTls;
 import io.lockstep.client.Endpoint;
+import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
-import io.lockstep.client.SyncKvClient;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.junit.Lockstep;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -72,11 +72,11 @@ final class LockstepAutoConfigurationTest {
         KvClient[] closed = new KvClient[1];
         with(cluster).withUserConfiguration(Limits.class).run(context -> {
             closed[0] = context.getBean(KvClient.class);
-            SyncKvClient kv = context.getBean(SyncKvClient.class);
+            Keyspace kv = context.getBean(Keyspace.class);
             kv.put("greeting", "hello");
-            assertThat(kv.getString("greeting")).contains("hello");
+            assertThat(kv.get("greeting")).contains("hello");
         });
-        assertThat(closed[0].getString("greeting"))
+        assertThat(closed[0].keys().async().get("greeting"))
                 .failsWithin(10, TimeUnit.SECONDS)
                 .withThrowableThat()
                 .withCauseInstanceOf(ClientException.class);
@@ -87,7 +87,7 @@ final class LockstepAutoConfigurationTest {
         application.run(context -> assertThat(context)
                 .hasNotFailed()
                 .doesNotHaveBean(KvClient.class)
-                .doesNotHaveBean(SyncKvClient.class)
+                .doesNotHaveBean(Keyspace.class)
                 .doesNotHaveBean(HealthIndicator.class));
     }
 
@@ -107,7 +107,7 @@ final class LockstepAutoConfigurationTest {
         KvClient own = KvClient.builder().channels(List.of(cluster.channel(0))).build();
         with(cluster).withBean("own", KvClient.class, () -> own).run(context -> {
             assertThat(context).getBean(KvClient.class).isSameAs(own);
-            assertThat(context).hasSingleBean(SyncKvClient.class).hasSingleBean(HealthIndicator.class);
+            assertThat(context).hasSingleBean(Keyspace.class).hasSingleBean(HealthIndicator.class);
         });
     }
 
@@ -116,7 +116,7 @@ final class LockstepAutoConfigurationTest {
         MeterRegistry registry = new SimpleMeterRegistry();
         with(cluster)
                 .withBean(MeterRegistry.class, () -> registry)
-                .run(context -> context.getBean(SyncKvClient.class).getString("greeting"));
+                .run(context -> context.getBean(Keyspace.class).get("greeting"));
         assertThat(registry.get("lockstep.client.calls").timer().count()).isEqualTo(1);
     }
 
@@ -134,7 +134,7 @@ final class LockstepAutoConfigurationTest {
                     KvClient client = context.getBean(KvClient.class);
                     assertThat(client.endpoints())
                             .containsExactly(Endpoint.parse(cluster.endpoints().get(1)));
-                    client.sync().getString("greeting");
+                    client.keys().get("greeting");
                 });
         assertThat(first.poll(10, TimeUnit.SECONDS)).isNotNull();
         assertThat(second.poll(10, TimeUnit.SECONDS)).isNotNull();

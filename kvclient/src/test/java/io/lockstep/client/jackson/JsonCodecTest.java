@@ -28,12 +28,12 @@ final class JsonCodecTest {
     void value_writtenByOneJackson_isReadByTheOther(List<String> endpoints) {
         Job job = new Job("sweep", 3);
         try (KvClient client = KvClient.builder().endpoints(endpoints.get(0)).build()) {
-            client.sync().put("two", job, two);
-            client.sync().put("three", job, three);
+            client.keys().put("two", job, two);
+            client.keys().put("three", job, three);
 
-            assertThat(client.sync().getString("two")).contains("{\"name\":\"sweep\",\"attempts\":3}");
-            assertThat(client.sync().find("two", three)).contains(job);
-            assertThat(client.sync().find("three", two)).contains(job);
+            assertThat(client.keys().get("two")).contains("{\"name\":\"sweep\",\"attempts\":3}");
+            assertThat(client.keys().get("two", three)).contains(job);
+            assertThat(client.keys().get("three", two)).contains(job);
         }
     }
 

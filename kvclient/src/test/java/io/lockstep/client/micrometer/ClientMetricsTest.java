@@ -42,9 +42,9 @@ final class ClientMetricsTest {
     @Test
     void calls_answeredAndFailed_areTimedByMethodAndOutcome() {
         try (KvClient client = client(new ClientMetrics(registry))) {
-            client.sync().put("a", "1");
-            client.sync().read("a", Consistency.atMost(Duration.ofSeconds(20)));
-            assertThatThrownBy(() -> client.sync().put("", "1")).isInstanceOf(DefiniteFailure.class);
+            client.keys().put("a", "1");
+            client.keys().read("a", Consistency.atMost(Duration.ofSeconds(20)));
+            assertThatThrownBy(() -> client.keys().put("", "1")).isInstanceOf(DefiniteFailure.class);
             await().until(() -> active() == 0);
         }
 
@@ -69,7 +69,7 @@ final class ClientMetricsTest {
     void call_whileItWaits_isActive() {
         try (KvClient client = client(new ClientMetrics(registry))) {
             cluster.pause(0);
-            CompletableFuture<?> put = client.put("a", "1");
+            CompletableFuture<?> put = client.keys().async().put("a", "1");
             assertThat(active()).isEqualTo(1);
 
             cluster.resume(0);
@@ -82,9 +82,9 @@ final class ClientMetricsTest {
     void twoClients_withTagsOfTheirOwn_areCountedApart() {
         try (KvClient one = client(new ClientMetrics(registry, Tags.of("client", "one")));
                 KvClient two = client(new ClientMetrics(registry, Tags.of("client", "two")))) {
-            one.sync().put("a", "1");
-            two.sync().put("a", "1");
-            two.sync().put("a", "1");
+            one.keys().put("a", "1");
+            two.keys().put("a", "1");
+            two.keys().put("a", "1");
 
             // A call is recorded after its caller has got the answer.
             await().ignoreExceptions()

@@ -102,7 +102,7 @@ final class ClientTracesTest {
         try (KvClient client = client(gone, endpoint)) {
             Context.current()
                     .with(caller)
-                    .wrap((Runnable) () -> client.sync().put("a", "1"))
+                    .wrap((Runnable) () -> client.keys().put("a", "1"))
                     .run();
         }
 
@@ -129,7 +129,7 @@ final class ClientTracesTest {
     @Test
     void call_refused_isAnErrorWithTheServersText() {
         try (KvClient client = client(endpoint)) {
-            Throwable failure = catchThrowable(() -> client.sync().put("", "1"));
+            Throwable failure = catchThrowable(() -> client.keys().put("", "1"));
 
             SpanData span = span();
             assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);

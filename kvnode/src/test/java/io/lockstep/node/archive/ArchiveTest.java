@@ -221,7 +221,9 @@ final class ArchiveTest {
                 usual.snapshotBytes(),
                 0,
                 usual.watchProgressInterval(),
-                usual.maxLearners());
+                usual.maxLearners(),
+                usual.slowWork(),
+                usual.slowCall());
     }
 
     @Test

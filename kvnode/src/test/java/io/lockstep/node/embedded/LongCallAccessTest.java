@@ -407,7 +407,8 @@ class LongCallAccessTest {
 
     @Test
     void usersThatArriveInASnapshot_endOnlyTheWatchOfTheDeletedUser() throws Exception {
-        startWithAuth(nodes(3).limits(new NodeLimits(1 << 20, 128, 100, 10, 1 << 20, 0, Duration.ofMinutes(10), 1)));
+        startWithAuth(nodes(3).limits(new NodeLimits(
+                1 << 20, 128, 100, 10, 1 << 20, 0, Duration.ofMinutes(10), 1, Duration.ZERO, Duration.ZERO)));
         int follower = (node + 1) % 3;
         Channel rootThere = as("root", follower);
         var deleted = watch(as("ann", follower), "a/k");

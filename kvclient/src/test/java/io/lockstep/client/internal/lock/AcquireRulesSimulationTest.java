@@ -260,7 +260,7 @@ class AcquireRulesSimulationTest {
             Set<Participant> group = new HashSet<>();
             Set<Participant> wereEnough = new HashSet<>();
             for (int i = 0; i < STEPS; i++) {
-                step(random, () -> new Participant("party", ByteString.EMPTY, barrier, false));
+                step(random, () -> new Participant("party", barrier.number(), barrier, false));
                 List<Participant> waiting = waiting(barrier);
                 if (waiting.size() >= size) {
                     wereEnough.addAll(waiting);

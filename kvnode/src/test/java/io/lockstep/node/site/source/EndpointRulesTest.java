@@ -7,6 +7,7 @@ import io.lockstep.node.config.SiteAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,7 +56,8 @@ final class EndpointRulesTest {
         assertThat(rules("a:1", urls).toCheck()).contains("b:1");
 
         Optional<Path> ca = Optional.of(Files.createFile(folder.resolve("ca.crt")));
-        access = new SiteAccess(ca, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        access = new SiteAccess(
+                ca, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Duration.ZERO, false);
         assertThat(rules("a:1", urls).toCheck()).containsExactly("https://c:1");
         assertThat(rules("http://a:1", urls).toCheck()).contains("http://b:1");
     }

@@ -146,7 +146,13 @@ class SourceClientTest {
             secure(AuthGrpc.newBlockingStub(source.channel(0)));
             Path password = Files.writeString(directory.resolve("password"), "\uFEFFsecret\r\n");
             SiteAccess access = new SiteAccess(
-                    Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("reader"), Optional.of(password));
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of("reader"),
+                    Optional.of(password),
+                    Duration.ZERO,
+                    false);
             try (SourceClient client = client(source.endpoints(), access)) {
                 assertThat(client.head(TIMEOUT).get().revision()).isEqualTo(revision);
                 source.restart(0); // which ends all tokens
@@ -182,7 +188,9 @@ class SourceClientTest {
                     Optional.of(certificate),
                     Optional.of(key),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    Duration.ZERO,
+                    false);
             try (SourceClient client = client(endpoint, access)) {
                 await().atMost(TIMEOUT)
                         .ignoreExceptions()
