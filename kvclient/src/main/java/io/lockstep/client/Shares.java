@@ -67,7 +67,7 @@ public final class Shares {
 
     /**
      * Sets the rule and the retention of a shared prefix at all of its sites. A setting that the options omit keeps the
-     * value that it has at this site. All sites must be reachable, and run release 0.4.0 or newer. The call fails like
+     * value that it has at this site. All sites must be reachable. The call fails like
      * {@link #share}, and can be repeated; the links stop while the sites disagree. The retention of open conflicts
      * restarts.
      */

@@ -37,12 +37,11 @@ public final class ErrorExplainer {
         }
         if (failed.code() == Status.Code.UNIMPLEMENTED && failed.reason().contains("lockstep.site.")) {
             return failed.endpoint()
-                    + " is an etcd, etcd's proxy or Lockstep 0.1.0, which knows nothing of sites: send the command to"
+                    + " is an etcd or etcd's proxy, which knows nothing of sites: send the command to"
                     + " its standby, or to a member behind the proxy, with --endpoints; to list an etcd's changes, use \"kv site lost --since REVISION\"";
         }
         if (failed.code() == Status.Code.UNIMPLEMENTED && failed.reason().contains("lockstep.share.")) {
-            return failed.endpoint()
-                    + " is an etcd, etcd's proxy or a Lockstep older than 0.3.0, which can't share a prefix";
+            return failed.endpoint() + " is an etcd or etcd's proxy, which can't share a prefix";
         }
         Optional<TlsProblem> problem = TlsProblem.namedBy(text(failed));
         if (problem.isPresent()) {

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 
-/** Finds out whether an endpoint serves the calls for sites. etcd, its grpc-proxy and Lockstep 0.1.0 don't. */
+/** Finds out whether an endpoint serves the calls for sites. etcd and its grpc-proxy don't. */
 public final class SitesServiceProbe {
     private SitesServiceProbe() {}
 

@@ -119,9 +119,6 @@ public record TimeToRevisionLookup(KvClient client, Consistency consistency, Con
     }
 
     private RuntimeException explained(ClientException failed) {
-        if (consistency.equals(Consistency.stale()) && failed.reason().contains("read with stale consistency")) {
-            return new CommandFailed("a standby before 0.6.0 needs its source to find a time: give a revision");
-        }
         if (ErrorExplainer.isWithoutLeader(failed)) {
             return ErrorExplainer.withAdvice(
                     failed,
@@ -130,8 +127,7 @@ public record TimeToRevisionLookup(KvClient client, Consistency consistency, Con
         }
         return failed.code() == Status.Code.UNIMPLEMENTED
                 ? new CommandFailed(
-                        "this server does not know the times of changes (that needs Lockstep 0.4.0 or newer, without"
-                                + " etcd's proxy in front of it): give a revision")
+                        "this server is an etcd or etcd's proxy, which does not know the times of changes: give a revision")
                 : failed;
     }
 }

@@ -19,8 +19,8 @@ public final class SharedPrefixStatusReader {
     private SharedPrefixStatusReader() {}
 
     /**
-     * Returns the prefixes for a display. Without a majority, they are what one member knows. An etcd, an older release
-     * and a site that does not answer have none.
+     * Returns the prefixes for a display. Without a majority, they are what one member knows. An etcd and a site that
+     * does not answer have none.
      */
     public static CompletableFuture<List<SharedPrefix>> forDisplay(KvClient client) {
         CompletableFuture<List<SharedPrefix>> stale =

@@ -1,7 +1,6 @@
 package io.lockstep.cli.site;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.RangeRequest;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
@@ -10,7 +9,6 @@ import io.lockstep.cli.scan.HistoryWatch;
 import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.GetOptions;
-import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import java.time.Duration;
 import java.util.Collection;
@@ -58,7 +56,8 @@ final class DeletionHistorySearch {
             return;
         }
         WatchResponse end = read(keys, first, newest);
-        if (end.getCompactRevision() > first && (keys.size() == 1 || !endsAtLargeRevision(end, keys.get(0), newest))) {
+        if (end.getCompactRevision() > first
+                && (keys.size() == 1 || end.getCancelReason().isEmpty())) {
             compactRevision = Math.max(compactRevision, end.getCompactRevision());
             search(keys, end.getCompactRevision(), newest);
         } else if (end.getCanceled() && keys.size() > 1) {
@@ -68,15 +67,6 @@ final class DeletionHistorySearch {
         } else if (end.getCanceled()) {
             throw new CommandFailed("nothing was written: the site's history can't be read: " + end.getCancelReason());
         }
-    }
-
-    /** Releases up to 0.6.0 give no reason. But unlike after a compaction, the revision before it can still be read. */
-    private boolean endsAtLargeRevision(WatchResponse end, ByteString key, long newest) {
-        long before = end.getCompactRevision() - 2;
-        // A promotion may have skipped that revision. As a minimum, it would be refused as a lost site's.
-        RangeRequest.Builder probe =
-                PagedKeyReader.at(before, KeyRange.single(key)).setMinRevision(newest);
-        return !end.getCancelReason().isEmpty() || (before > 0 && PagedKeyReader.isReadable(site, probe));
     }
 
     /** Returns the last answer, which says whether the site has ended the watch. */

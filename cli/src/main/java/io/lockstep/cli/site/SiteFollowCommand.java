@@ -183,16 +183,8 @@ final class SiteFollowCommand extends SiteRoleCommand {
     private void stopWrites(KvClient client, Set<FollowOption> options) {
         Set<FollowOption> keep = EnumSet.of(FollowOption.KEEP_CHANGES);
         keep.addAll(options);
-        try {
-            hasStoppedWrites = InterruptibleWait.await(client.sites().follow(endpoints(), keep))
-                            .role()
-                    == SiteStatus.Role.SUPERSEDED;
-        } catch (DefiniteFailure refused) {
-            // Tolerate the refusal "has keys of its own". Release 0.2.0 gives it, because that release can't stop a
-            // site's writes without making the site follow.
-            if (!refused.reason().contains("has keys of its own")) {
-                throw refused;
-            }
-        }
+        hasStoppedWrites = InterruptibleWait.await(client.sites().follow(endpoints(), keep))
+                        .role()
+                == SiteStatus.Role.SUPERSEDED;
     }
 }

@@ -10,7 +10,7 @@ import java.util.function.Function;
 
 /**
  * The header of a Range whose caller only pages through the keys. A member may then return fewer keys than the limit,
- * and count only those. etcd and releases up to 0.6.0 ignore the header.
+ * and count only those. etcd ignores the header.
  *
  * <p>If the member has found only deleted keys so far, it sets {@code more} with a {@code count} of 0. The only pair
  * then names the key at which to resume. {@link #read} hides such answers.

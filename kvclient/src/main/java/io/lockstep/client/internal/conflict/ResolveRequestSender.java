@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
 /**
  * Sends the request that resolves a conflict. The version to keep may come from a site that accepts larger requests
  * than this one. So a request that is too large is repeated without its value, and refers to that version instead.
- * Older releases know only the form with the value.
  */
 public final class ResolveRequestSender {
     /** How a member and gRPC refuse a request for its size. */

@@ -117,7 +117,7 @@ public final class KeyHistoryReader {
                     throw caller.refusal(
                             Status.Code.FAILED_PRECONDITION,
                             "the changes can't be watched: " + answer.getCancelReason());
-                } else if (endsAtLargeRevision(answer)) {
+                } else if (answer.getCancelReason().equals(REVISION_TOO_LARGE)) {
                     requireUnwanted(answer.getCompactRevision() - 1);
                     return 0;
                 } else if (answer.getCompactRevision() > 0 || isEnd(answer)) {
@@ -132,31 +132,6 @@ public final class KeyHistoryReader {
         }
         throw caller.refusal(
                 Status.Code.DEADLINE_EXCEEDED, "the cluster has sent no change for " + maxSilence.toSeconds() + " s");
-    }
-
-    /** Releases up to 0.6.0 give no reason. But unlike after a compaction, the revision before it can still be read. */
-    private boolean endsAtLargeRevision(WatchResponse answer) {
-        long before = answer.getCompactRevision() - 2;
-        return answer.getCancelReason().equals(REVISION_TOO_LARGE) || (before > 0 && isReadable(before));
-    }
-
-    /** The revision may have been skipped. As a minimum, it would then be refused as a lost site's. */
-    private boolean isReadable(long revision) {
-        try {
-            BlockingCallAdapter.await(() -> backend.range(RangeRequest.newBuilder()
-                    .setKey(keys.key())
-                    .setCountOnly(true)
-                    .setRevision(revision)
-                    .setMinRevision(newest)
-                    .build()));
-            return true;
-        } catch (ClientException failed) {
-            // etcd's proxy reports a compacted revision with another code.
-            if (failed.code() == Status.Code.OUT_OF_RANGE || failed.reason().endsWith("has been compacted")) {
-                return false;
-            }
-            throw failed;
-        }
     }
 
     private void requireUnwanted(long largeRevision) {

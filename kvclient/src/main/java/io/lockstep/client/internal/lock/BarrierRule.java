@@ -34,7 +34,7 @@ public record BarrierRule(WaiterKeyLayout layout, int size) implements AcquireRu
         return layout.below("door");
     }
 
-    /** Returns the size, as the value of each party's key. Clients before 0.4.0 leave that value empty. */
+    /** Returns the size, as the value of each party's key. */
     ByteString number() {
         return ByteString.copyFromUtf8(Integer.toString(size));
     }
@@ -54,7 +54,7 @@ public record BarrierRule(WaiterKeyLayout layout, int size) implements AcquireRu
     }
 
     private boolean agrees(KeyValue party) {
-        return party.getValue().isEmpty() || party.getValue().equals(number());
+        return party.getValue().equals(number());
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.lockstep.client.internal.call.RpcCaller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends a put that may have a TTL. etcd and older members would ignore that field, so there the key gets a lease. */
+/** Sends a put that may have a TTL. etcd would ignore that field, so there the key gets a lease. */
 public final class TtlPut {
     private TtlPut() {}
 

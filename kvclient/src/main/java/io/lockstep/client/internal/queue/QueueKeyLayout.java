@@ -23,8 +23,6 @@ import java.util.UUID;
  * dead.queue/        the queue of dead letters
  * </pre>
  *
- * <p>Clients of 0.2.0 use the same keys for items, claims and waiting consumers, and ignore the rest.
- *
  * @param start the prefix of all keys of the queue
  */
 public record QueueKeyLayout(ByteString start) {

@@ -262,7 +262,7 @@ final class ShareSetupPlanner {
     /** A site that rejoins may take another name, if no peer knows its old one any more. */
     private boolean mayRename(String old) {
         return setupRequest.keys() != ExistingKeys.REFUSE
-                && here.hasTermIds()
+                && here.share().isPresent()
                 && there.share().isPresent()
                 && all.stream().allMatch(site -> site.peer(old).isEmpty());
     }

@@ -5,9 +5,7 @@ import io.lockstep.api.ClusterGrpc;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseTimeToLiveRequest;
-import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.MemberListRequest;
-import io.lockstep.api.StatusRequest;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.UnknownOutcome;
@@ -51,13 +49,11 @@ import java.util.function.Supplier;
  * Runs on a thread of its own, which it blocks.
  */
 public final class SharedPrefixSetup {
-    private static final int FEATURE_LEVEL = 3;
-
     /** The TTL of an empty lease that tells two clusters apart. */
     private static final long PROBE_SECONDS = 60;
 
     /**
-     * How long a stopped link or a low feature level may just be outdated status. If it lasts longer, the setup fails
+     * How long a stopped link or a member without URLs may just be outdated status. If it lasts longer, the setup fails
      * without waiting for its timeout.
      */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -168,10 +164,6 @@ public final class SharedPrefixSetup {
                 .ifPresent(site -> {
                     throw new Refused(site.label() + " has expelled this site: first share the prefix with it again");
                 });
-        sites.stream().filter(site -> !site.hasTermIds()).findFirst().ifPresent(site -> {
-            throw new Refused(site.label() + " can't change the rule or the retention yet: upgrade it to 0.4.0, and"
-                    + " run \"kv upgrade finish\" there");
-        });
         Terms.Builder terms = Terms.newBuilder()
                 .setRule(Objects.requireNonNullElse(setupRequest.rule(), share.getRule()))
                 .setRetentionMillis(
@@ -225,14 +217,13 @@ public final class SharedPrefixSetup {
                         + " prefix with the site that leads");
             }
             SiteSharingStatus status = read(label, urls);
-            awaitLevel(label, caller);
             return urls.isEmpty()
                     ? read(label, usable(caller, awaitAdvertised(caller), label + " must be reachable for its peers"))
                     : status;
         } catch (ClientException failed) {
             if (failed.code() == Status.Code.UNIMPLEMENTED) {
-                throw new Refused(label + " can't share a prefix: it is an etcd, or a Lockstep older than 0.3.0,"
-                        + " or the address is not that of a client port");
+                throw new Refused(
+                        label + " can't share a prefix: it is an etcd, or the address is not that of a client port");
             }
             throw failed;
         }
@@ -247,21 +238,6 @@ public final class SharedPrefixSetup {
                             + ": give its https:// URLs with --advertise or --their-advertise when you share the prefix with it");
         }
         return usable;
-    }
-
-    /** Refuses a site with old members. The members of a new cluster need a moment to publish their level. */
-    private void awaitLevel(String label, RpcCaller caller) {
-        long startNanos = System.nanoTime();
-        while (BlockingCallAdapter.await(() ->
-                                caller.localRead(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()))
-                        .getKnownFeatureLevel()
-                < FEATURE_LEVEL) {
-            if (System.nanoTime() - startNanos > SETTLE_NANOS) {
-                throw new Refused(label + " has members older than 0.3.0, or members that have never started: upgrade"
-                        + " or start them first");
-            }
-            pause();
-        }
     }
 
     /** A member publishes its URLs a moment after it begins to serve. */

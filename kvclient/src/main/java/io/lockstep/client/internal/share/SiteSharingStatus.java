@@ -69,11 +69,6 @@ record SiteSharingStatus(String label, ByteString prefix, List<String> urls, Sha
         }
     }
 
-    /** Returns whether the site shares the prefix at feature level 4, which records term ids. */
-    boolean hasTermIds() {
-        return share().filter(share -> share.getMarksCount() > 0).isPresent();
-    }
-
     /** Returns whether the site has keys, or may have deleted keys that another site would bring back. */
     boolean hasData() {
         return response.getHasProbedKeys()
