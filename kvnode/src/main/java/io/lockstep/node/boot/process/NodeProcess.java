@@ -52,7 +52,7 @@ import picocli.CommandLine.Mixin;
             "Exit codes: 1 could not start, 2 a setting is wrong, 3 permanently refused or could not continue; 143 and 130"
                     + " after SIGTERM and SIGINT.",
         })
-public class NodeProcess implements Callable<Integer> {
+public final class NodeProcess implements Callable<Integer> {
     public static final int EXIT_NOT_STARTED = 1;
     public static final int EXIT_USAGE = 2;
     public static final int EXIT_FATAL = 3;

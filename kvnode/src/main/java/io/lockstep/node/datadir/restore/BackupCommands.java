@@ -36,7 +36,7 @@ import picocli.CommandLine.ParentCommand;
         mixinStandardHelpOptions = true,
         description = "Inspects a backup, or restores a new cluster from it.",
         subcommands = {BackupCommands.Status.class, BackupCommands.RestoreCommand.class})
-public class BackupCommands {
+public final class BackupCommands {
     private static final int FAILED = 1;
     private static final int USAGE = 2;
     private static final String SOURCES = "A backup, a snapshot file of etcd, or the data directory of a stopped etcd.";
