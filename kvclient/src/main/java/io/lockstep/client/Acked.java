@@ -23,11 +23,6 @@ public record Acked(OptionalLong revision, List<Long> missing, List<String> miss
         missingSites = List.copyOf(missingSites);
     }
 
-    /** Creates a result without missing sites. */
-    public Acked(OptionalLong revision, List<Long> missing) {
-        this(revision, missing, List.of());
-    }
-
     /** Converts the answer to a put. */
     public static Acked of(PutResponse answer) {
         return of(answer.getHeader());

@@ -10,7 +10,6 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.internal.backend.KeyPrefix;
 import io.lockstep.client.internal.backend.KeyspaceBackend;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.call.NumberedWriteRouter;
 import io.lockstep.client.internal.call.ResultDelivery;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.call.ValueEncoder;
@@ -268,12 +267,11 @@ public final class AsyncKeyspace {
 
     private <A> CompletableFuture<A> add(String key, AddRequest.Builder addition, Function<AddResponse, A> form) {
         CounterAddBatcher.CounterLocation location =
-                new CounterAddBatcher.CounterLocation(backend.prefix().addTo(ByteString.copyFromUtf8(key)), key, null);
-        return delivery.of(
-                parts.addBatcher().add(parts.once(), location, addition, NumberedWriteRouter.Need.NUMBERS), sum -> {
-                    backend.observeRevision(sum.getHeader().getRevision());
-                    return form.apply(sum);
-                });
+                new CounterAddBatcher.CounterLocation(backend.prefix().addTo(ByteString.copyFromUtf8(key)), key);
+        return delivery.of(parts.addBatcher().add(parts.once(), location, addition), sum -> {
+            backend.observeRevision(sum.getHeader().getRevision());
+            return form.apply(sum);
+        });
     }
 
     /** See {@link Keyspace#delete(String)}. */
@@ -438,7 +436,7 @@ public final class AsyncKeyspace {
         return take(AcquireRequest.permit(backend.prefix().name(name), permits, lease.kept()), timeout);
     }
 
-    CompletableFuture<Lock> take(AcquireRequest acquireRequest, Duration timeout) {
+    private CompletableFuture<Lock> take(AcquireRequest acquireRequest, Duration timeout) {
         return delivery.of(
                 acquireRequest.enter(caller, timeout),
                 entry -> {
@@ -486,12 +484,6 @@ public final class AsyncKeyspace {
     @CheckReturnValue
     public Barrier barrier(String name, int parties) {
         return new Barrier(caller, backend.prefix().name(name), parties, backend::observeRevision);
-    }
-
-    /** See {@link Keyspace#counter(String)}. */
-    public Counter counter(String name) {
-        requireNonNull(name, "name");
-        return new Counter(parts, backend, name);
     }
 
     /** See {@link Keyspace#queue(String)}. */

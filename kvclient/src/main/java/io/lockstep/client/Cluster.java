@@ -28,25 +28,22 @@ public final class Cluster {
 
     /** Lists the members. A linearizable read asks a majority; a stale one returns what the answering member knows. */
     public CompletableFuture<MemberListResponse> members(Consistency consistency) {
-        return caller.forUser(membersInner(consistency));
-    }
-
-    CompletableFuture<MemberListResponse> membersInner(Consistency consistency) {
         RangeRequest.Builder setting = RangeRequest.newBuilder();
         consistency.applyTo(setting);
         MemberListRequest request = MemberListRequest.newBuilder()
                 .setLinearizable(!setting.getSerializable())
                 .build();
-        return request.getLinearizable()
-                ? caller.read(ClusterGrpc.getMemberListMethod(), request)
-                : caller.localRead(ClusterGrpc.getMemberListMethod(), request);
+        return caller.forUser(
+                request.getLinearizable()
+                        ? caller.read(ClusterGrpc.getMemberListMethod(), request)
+                        : caller.localRead(ClusterGrpc.getMemberListMethod(), request));
     }
 
     /**
      * Adds a member. Start its node afterwards; it gets the data from the other members. The client does not retry the
      * call if it may have taken effect.
      *
-     * @param peerUrls where the other members will reach the new member; several need feature level 6
+     * @param peerUrls where the other members will reach the new member
      * @param learner whether the member replicates the data without voting; otherwise it votes once it has caught up
      */
     public CompletableFuture<MemberAddResponse> add(List<String> peerUrls, boolean learner) {
@@ -65,7 +62,7 @@ public final class Cluster {
         return caller.forUser(caller.write(ClusterGrpc.getMemberRemoveMethod(), request));
     }
 
-    /** Changes the peer URLs of a member. Below feature level 6, that is possible only until the member has started. */
+    /** Changes the peer URLs of a member. */
     public CompletableFuture<MemberUpdateResponse> update(long memberId, List<String> peerUrls) {
         requireNonNull(peerUrls, "peerUrls");
         MemberUpdateRequest request = MemberUpdateRequest.newBuilder()

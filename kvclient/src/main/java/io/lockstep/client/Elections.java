@@ -10,12 +10,8 @@ import io.lockstep.api.election.LeaderResponse;
 import io.lockstep.api.election.ProclaimRequest;
 import io.lockstep.api.election.ProclaimResponse;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.client.internal.call.ResultDelivery;
 import io.lockstep.client.internal.call.RpcCaller;
-import io.lockstep.client.internal.lock.AcquireRequest;
-import io.lockstep.client.internal.lock.LockQueueEntry;
 import io.lockstep.client.internal.stream.ElectionObserveStream;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -36,32 +32,10 @@ public final class Elections {
         this.caller = caller;
     }
 
-    /**
-     * Completes when this caller is the leader. Calls of one thread with the same lease share the leadership.
-     *
-     * @deprecated use {@link AsyncKeyspace#campaign}
-     */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<Leadership> campaign(ByteString name, ByteString value, Lease lease, Duration timeout) {
-        requireNonNull(timeout, "timeout");
-        requireNonNull(name, "name");
-        requireNonNull(value, "value");
-        AcquireRequest acquireRequest = AcquireRequest.exclusive(name, lease.kept(), value, Thread.currentThread());
-        ResultDelivery delivery = caller.callbacks().delivery();
-        return delivery.of(
-                acquireRequest.enter(caller, timeout),
-                entry -> new Leadership(entry, name, this),
-                LockQueueEntry::leave);
-    }
-
     /** Returns the key and the value of the leader. It is empty if nobody leads. */
     public CompletableFuture<Optional<KeyValue>> leader(ByteString name) {
         requireNonNull(name, "name");
-        return caller.forUser(leaderInner(name));
-    }
-
-    CompletableFuture<Optional<KeyValue>> leaderInner(ByteString name) {
-        return caller.read(
+        return caller.forUser(caller.read(
                         ElectionGrpc.getLeaderMethod(),
                         LeaderRequest.newBuilder().setName(name).build())
                 .handle((answer, failure) -> {
@@ -72,7 +46,7 @@ public final class Elections {
                             ? CompletableFuture.completedFuture(Optional.<KeyValue>empty())
                             : CompletableFuture.<Optional<KeyValue>>failedFuture(failure);
                 })
-                .thenCompose(answer -> answer);
+                .thenCompose(answer -> answer));
     }
 
     /**

@@ -530,8 +530,8 @@ public final class Keyspace {
     }
 
     /**
-     * Like {@link #commit}, which new code should use, but waits for minutes to learn the outcome. That also works with
-     * etcd, and across a failover to a standby.
+     * Like {@link #commit}, but waits for minutes if necessary to learn the outcome. That also works with etcd, and
+     * across the promotion of a standby. The transaction must not delete a range that contains idempotency keys.
      *
      * @throws IllegalArgumentException if a read stands between two writes, or in a nested transaction. The client
      * could not reproduce such a read after a lost answer
@@ -539,28 +539,5 @@ public final class Keyspace {
      */
     public TxnResult commitOnce(Txn txn) {
         return await(keys -> keys.commitOnce(txn));
-    }
-
-    /** Returns a handle to a counter, without sending a request. New code should use {@link #add(String, long)}. */
-    public Counter counter(String name) {
-        return async().counter(name);
-    }
-
-    /** @deprecated use {@link #get(String)} */
-    @Deprecated(since = "0.3.0")
-    public Optional<String> getString(String key) {
-        return get(key);
-    }
-
-    /** @deprecated use {@link #read(String)} and {@link Found#first} */
-    @Deprecated(since = "0.3.0")
-    public Optional<KeyValue> find(String key) {
-        return read(key).first();
-    }
-
-    /** @deprecated use {@link #get(String, Codec)} */
-    @Deprecated(since = "0.3.0")
-    public <V> Optional<V> find(String key, Codec<V> codec) {
-        return get(key, codec);
     }
 }

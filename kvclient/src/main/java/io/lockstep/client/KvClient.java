@@ -3,30 +3,12 @@ package io.lockstep.client;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import com.google.protobuf.ByteString;
-import io.lockstep.api.CompactionResponse;
-import io.lockstep.api.DeleteRangeRequest;
-import io.lockstep.api.DeleteRangeResponse;
-import io.lockstep.api.HashKVResponse;
-import io.lockstep.api.MemberListResponse;
-import io.lockstep.api.PutRequest;
-import io.lockstep.api.PutResponse;
-import io.lockstep.api.RangeRequest;
-import io.lockstep.api.RangeResponse;
-import io.lockstep.api.StatusResponse;
-import io.lockstep.api.TxnRequest;
-import io.lockstep.api.TxnResponse;
-import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.client.internal.call.BlockingCallAdapter;
-import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.keys.DirectKeyspaceBackend;
 import io.lockstep.client.internal.stream.ConnectionMonitor;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -96,7 +78,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Returns the calls that manage leases by their ids. */
     public Leases leases() {
-        return new Leases(caller(), keys().async());
+        return new Leases(caller());
     }
 
     /** Returns the calls of etcd's election service, with its own messages. */
@@ -180,193 +162,5 @@ public final class KvClient implements AutoCloseable {
 
     RpcCaller caller() {
         return parts.caller();
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public SyncKvClient sync() {
-        return new SyncKvClient(this);
-    }
-
-    /** @deprecated use {@link Keyspace#withPrefix} */
-    @Deprecated(since = "0.3.0")
-    public Keyspace withPrefix(String prefix) {
-        return keys().withPrefix(prefix);
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public Locks locks() {
-        return new Locks(keys().async());
-    }
-
-    /** @deprecated use {@link RawCalls#watch} */
-    @Deprecated(since = "0.3.0")
-    public Watch watch(WatchCreateRequest request, WatchListener listener) {
-        return raw().watch(request, listener);
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public Watch watch(String prefix, Consumer<WatchEvent> listener) {
-        return keys().watch(prefix, listener);
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public Watch watch(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
-        return keys().watch(options, listener, ended);
-    }
-
-    /** @deprecated use {@link Keyspace#events} */
-    @Deprecated(since = "0.3.0")
-    public Flow.Publisher<WatchEvent> events(WatchOptions options) {
-        return keys().events(options);
-    }
-
-    /** @deprecated use {@link AsyncKeyspace#replica} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<Replica> replica(String prefix) {
-        return keys().async().replica(prefix);
-    }
-
-    /** @deprecated use {@link #keys}, or {@link #raw} for the message */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<RangeResponse> get(ByteString key) {
-        return get(key, GetOptions.DEFAULT);
-    }
-
-    /** @deprecated use {@link #keys}, or {@link #raw} for the message */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<RangeResponse> get(ByteString key, GetOptions options) {
-        return range(options.toRequest(key));
-    }
-
-    /** @deprecated use {@link AsyncKeyspace#get(String)} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<Optional<String>> getString(String key) {
-        return keys().async().get(key);
-    }
-
-    /** @deprecated use {@link AsyncKeyspace#read(String)} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<Optional<KeyValue>> find(String key) {
-        return Futures.map(keys().async().read(key), Found::first);
-    }
-
-    /** @deprecated use {@link AsyncKeyspace#list} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<Found> list(String prefix) {
-        return keys().async().list(prefix);
-    }
-
-    /** @deprecated use {@link AsyncKeyspace#read(String, GetOptions)} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<Found> read(String key, GetOptions options) {
-        return keys().async().read(key, options);
-    }
-
-    /** @deprecated use {@link #raw} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<RangeResponse> range(RangeRequest request) {
-        return raw().range(request);
-    }
-
-    /** @deprecated use {@link #raw} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<RangeResponse> range(Endpoint member, RangeRequest request) {
-        return raw().range(member, request);
-    }
-
-    /** @deprecated use {@link #keys}, or {@link #raw} for the message */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<PutResponse> put(ByteString key, ByteString value) {
-        return put(key, value, PutOptions.DEFAULT);
-    }
-
-    /** @deprecated use {@link #keys}, or {@link #raw} for the message */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<PutResponse> put(String key, String value) {
-        requireNonNull(key, "key");
-        requireNonNull(value, "value");
-        return put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value));
-    }
-
-    /** @deprecated use {@link #keys}, or {@link #raw} for the message */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<PutResponse> put(ByteString key, ByteString value, PutOptions options) {
-        return put(options.toRequest(key, value));
-    }
-
-    /** @deprecated use {@link #raw} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<PutResponse> put(PutRequest request) {
-        return raw().put(request);
-    }
-
-    /** @deprecated use {@link #keys}, or {@link #raw} for the message */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<DeleteRangeResponse> delete(ByteString key) {
-        return delete(KeyRange.single(key));
-    }
-
-    /** @deprecated use {@link #keys}, or {@link #raw} for the message */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<DeleteRangeResponse> delete(String key) {
-        return delete(KeyRange.single(key));
-    }
-
-    /** @deprecated use {@link #keys}, or {@link #raw} for the message */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<DeleteRangeResponse> delete(KeyRange range) {
-        return delete(range, Ack.QUORUM);
-    }
-
-    /** @deprecated use {@link #keys}, or {@link #raw} for the message */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<DeleteRangeResponse> delete(KeyRange range, Ack ack) {
-        return delete(range.toDeletion().toBuilder().setAck(ack.wire()).build());
-    }
-
-    /** @deprecated use {@link #raw} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
-        return raw().delete(request);
-    }
-
-    /** @deprecated use {@link #keys}, or {@link #raw} for the message */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<TxnResponse> commit(Txn txn) {
-        return txn(txn.toRequest());
-    }
-
-    /** @deprecated use {@link #raw} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-        return raw().txn(request);
-    }
-
-    /** @deprecated use {@link Maintenance#compact} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<CompactionResponse> compact(long revision, boolean physical) {
-        return maintenance().compact(revision, physical);
-    }
-
-    /** @deprecated use {@link Maintenance#status} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<StatusResponse> status(Endpoint member) {
-        return maintenance().status(member);
-    }
-
-    /** @deprecated use {@link Maintenance#hashKv} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<HashKVResponse> hashKv(Endpoint member, long revision) {
-        return maintenance().hashKv(member, revision);
-    }
-
-    /** @deprecated use {@link Cluster#members} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<MemberListResponse> memberList(Consistency consistency) {
-        return cluster().members(consistency);
     }
 }

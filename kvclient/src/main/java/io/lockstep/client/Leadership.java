@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.election.LeaderKey;
-import io.lockstep.api.election.ProclaimResponse;
 import io.lockstep.client.internal.call.BlockingCallAdapter;
 import io.lockstep.client.internal.lock.LockQueueEntry;
 import java.util.concurrent.CompletableFuture;
@@ -74,12 +73,6 @@ public final class Leadership implements AutoCloseable {
     public void proclaim(String value) {
         requireNonNull(value, "value");
         BlockingCallAdapter.await(() -> elections.proclaimInner(leader, ByteString.copyFromUtf8(value)));
-    }
-
-    /** @deprecated use {@link #proclaim(String)}, or {@link Elections#proclaim} for bytes and a future */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<ProclaimResponse> proclaim(ByteString value) {
-        return elections.proclaim(leader, value);
     }
 
     /** Resigns. Blocks for a few seconds at most; the client then keeps trying until the lease ends. */

@@ -7,7 +7,6 @@ import io.lockstep.api.LeaseRevokeResponse;
 import io.lockstep.api.LeaseTimeToLiveResponse;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.lock.LeaseCalls;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -17,12 +16,10 @@ import java.util.concurrent.CompletableFuture;
 public final class Leases {
     private final RpcCaller caller;
     private final LeaseCalls calls;
-    private final AsyncKeyspace keys;
 
-    Leases(RpcCaller caller, AsyncKeyspace keys) {
+    Leases(RpcCaller caller) {
         this.caller = caller;
         this.calls = new LeaseCalls(caller);
-        this.keys = keys;
     }
 
     /**
@@ -57,11 +54,5 @@ public final class Leases {
     /** Renews a lease once. The TTL is 0 if the lease does not exist. It is safe to repeat this after a failure. */
     public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long id) {
         return caller.forUser(calls.keepAliveOnce(id));
-    }
-
-    /** @deprecated use {@link AsyncKeyspace#openLease} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<Lease> open(Duration ttl) {
-        return keys.openLease(ttl);
     }
 }

@@ -93,11 +93,7 @@ public final class Maintenance {
     /** Asks a member for its status. The call is tried once. */
     public CompletableFuture<StatusResponse> status(Endpoint member) {
         requireNonNull(member, "member");
-        return caller.forUser(statusInner(member));
-    }
-
-    CompletableFuture<StatusResponse> statusInner(Endpoint member) {
-        return caller.at(member, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        return caller.forUser(caller.at(member, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
     }
 
     /**
@@ -108,12 +104,8 @@ public final class Maintenance {
      */
     public CompletableFuture<HashKVResponse> hashKv(Endpoint member, long revision) {
         requireNonNull(member, "member");
-        return caller.forUser(hashKvInner(member, revision));
-    }
-
-    CompletableFuture<HashKVResponse> hashKvInner(Endpoint member, long revision) {
         HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
-        return caller.at(member, MaintenanceGrpc.getHashKVMethod(), request);
+        return caller.forUser(caller.at(member, MaintenanceGrpc.getHashKVMethod(), request));
     }
 
     /**
@@ -122,15 +114,11 @@ public final class Maintenance {
      * @param physical whether to complete only after the space is released
      */
     public CompletableFuture<CompactionResponse> compact(long revision, boolean physical) {
-        return caller.forUser(compactInner(revision, physical));
-    }
-
-    CompletableFuture<CompactionResponse> compactInner(long revision, boolean physical) {
         CompactionRequest request = CompactionRequest.newBuilder()
                 .setRevision(revision)
                 .setPhysical(physical)
                 .build();
-        return caller.write(KVGrpc.getCompactMethod(), request);
+        return caller.forUser(caller.write(KVGrpc.getCompactMethod(), request));
     }
 
     /** Writes a backup that has every write that was acknowledged before the call. See the other form for details. */

@@ -118,16 +118,4 @@ public final class Replica implements AutoCloseable {
     public void close() {
         updater.close();
     }
-
-    /** @deprecated use {@link #get(String)} */
-    @Deprecated(since = "0.3.0")
-    public Optional<String> getString(String key) {
-        return get(key);
-    }
-
-    /** @deprecated use {@link #get(String, Codec)} */
-    @Deprecated(since = "0.3.0")
-    public <V> Optional<V> find(String key, Codec<V> codec) {
-        return get(key, codec);
-    }
 }

@@ -2,13 +2,7 @@ package io.lockstep.client;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.ByteString;
-import io.lockstep.api.DeleteRangeResponse;
-import io.lockstep.api.PutResponse;
-import io.lockstep.api.RangeResponse;
-import io.lockstep.api.TxnResponse;
 import io.lockstep.client.internal.keys.SessionKeyspaceBackend;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * A sequence of calls with read-your-writes and monotonic reads. Any member answers these reads without asking the
@@ -84,69 +78,5 @@ public final class Session {
     public void follow(Token other) {
         requireNonNull(other, "other");
         backend.follow(other);
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public Keyspace sync() {
-        return keys();
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<RangeResponse> get(ByteString key) {
-        return get(key, GetOptions.DEFAULT);
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<RangeResponse> get(ByteString key, GetOptions options) {
-        return parts.caller().forUser(backend.range(options.toRequest(key)));
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<RangeResponse> get(String key) {
-        requireNonNull(key, "key");
-        return get(ByteString.copyFromUtf8(key));
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<PutResponse> put(ByteString key, ByteString value) {
-        return put(key, value, PutOptions.DEFAULT);
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<PutResponse> put(String key, String value) {
-        requireNonNull(key, "key");
-        requireNonNull(value, "value");
-        return put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value));
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<PutResponse> put(ByteString key, ByteString value, PutOptions options) {
-        return parts.caller().forUser(backend.put(options.toRequest(key, value)));
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<DeleteRangeResponse> delete(String key) {
-        return delete(KeyRange.single(key));
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<DeleteRangeResponse> delete(KeyRange range) {
-        return parts.caller().forUser(backend.delete(range.toDeletion()));
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<TxnResponse> commit(Txn txn) {
-        requireNonNull(txn, "txn");
-        return parts.caller().forUser(backend.txn(txn::toRequest));
     }
 }

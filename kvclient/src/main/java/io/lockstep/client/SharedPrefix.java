@@ -99,21 +99,6 @@ public record SharedPrefix(
             long receivedBytes,
             boolean idle) {
 
-        /** Describes a link that is in use. */
-        public Peer(
-                String name,
-                Site site,
-                Position merged,
-                long confirmed,
-                boolean cut,
-                boolean connected,
-                Optional<Duration> behind,
-                Optional<String> problem,
-                boolean stopped,
-                long receivedBytes) {
-            this(name, site, merged, confirmed, cut, connected, behind, problem, stopped, receivedBytes, false);
-        }
-
         static Peer of(io.lockstep.proto.share.Peer peer, ShareStatus status) {
             PeerLink link = status.getLinksList().stream()
                     .filter(each -> each.getSite().equals(peer.getSite()))

@@ -48,63 +48,6 @@ public record SiteStatus(
         long timeline,
         boolean detached,
         List<String> warnings) {
-    /** Creates a status with the components of release 0.2.0. */
-    public SiteStatus(
-            long clusterId,
-            long member,
-            long revision,
-            Role role,
-            long epoch,
-            Optional<Site> source,
-            List<Site> standbys,
-            long sharedRevision,
-            long copiedRevision,
-            Optional<Link> link,
-            Optional<String> problem) {
-        this(
-                clusterId,
-                member,
-                revision,
-                role,
-                epoch,
-                source,
-                standbys,
-                sharedRevision,
-                copiedRevision,
-                link,
-                problem,
-                List.of(),
-                0,
-                false,
-                List.of());
-    }
-
-    /** Creates a status without a {@code problem}. */
-    public SiteStatus(
-            long clusterId,
-            long member,
-            long revision,
-            Role role,
-            long epoch,
-            Optional<Site> source,
-            List<Site> standbys,
-            long sharedRevision,
-            long copiedRevision,
-            Optional<Link> link) {
-        this(
-                clusterId,
-                member,
-                revision,
-                role,
-                epoch,
-                source,
-                standbys,
-                sharedRevision,
-                copiedRevision,
-                link,
-                Optional.empty());
-    }
-
     /** Whether a site accepts writes. */
     public enum Role {
         /** The site accepts writes. A cluster that knows no other site has this role too. */
@@ -139,28 +82,6 @@ public record SiteStatus(
             long fullCopies,
             long receivedBytes,
             Optional<String> unregistered) {
-
-        /** Creates a link without {@code unregistered}. */
-        public Link(
-                boolean copies,
-                boolean connected,
-                boolean etcd,
-                long newestRevision,
-                Optional<Duration> heardAgo,
-                Optional<String> problem,
-                long fullCopies,
-                long receivedBytes) {
-            this(
-                    copies,
-                    connected,
-                    etcd,
-                    newestRevision,
-                    heardAgo,
-                    problem,
-                    fullCopies,
-                    receivedBytes,
-                    Optional.empty());
-        }
 
         static Link of(SourceLink wire) {
             boolean heard = wire.getNewestRevision() > 0;

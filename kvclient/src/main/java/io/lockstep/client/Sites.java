@@ -2,7 +2,6 @@ package io.lockstep.client;
 
 import static java.util.Objects.requireNonNull;
 
-import io.grpc.Status;
 import io.lockstep.client.internal.call.AttemptFailure;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.RpcCaller;
@@ -43,7 +42,7 @@ public final class Sites {
         FORCE,
         /**
          * Don't follow yet, but check that {@link #FORCE} would work. If following would delete changes, this site
-         * stops accepting writes, so that the operator can save those changes. Release 0.2.0 ignores this option.
+         * stops accepting writes, so that the operator can save those changes.
          */
         KEEP_CHANGES,
         /** Replicate the source's users and roles from now on. They replace this site's own. */
@@ -130,11 +129,7 @@ public final class Sites {
 
     /** Returns the status of this site, as the member that answers knows it. */
     public CompletableFuture<SiteStatus> status() {
-        return caller.forUser(statusInner());
-    }
-
-    CompletableFuture<SiteStatus> statusInner() {
-        return calls.status();
+        return caller.forUser(calls.status());
     }
 
     /**
@@ -152,12 +147,8 @@ public final class Sites {
     /** Returns the status of this site, as this member knows it. The call is tried once. */
     public CompletableFuture<SiteStatus> status(Endpoint member) {
         requireNonNull(member, "member");
-        return caller.forUser(statusInner(member));
-    }
-
-    CompletableFuture<SiteStatus> statusInner(Endpoint member) {
-        return caller.at(member, SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance())
-                .thenApply(SiteStatus::of);
+        return caller.forUser(caller.at(member, SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance())
+                .thenApply(SiteStatus::of));
     }
 
     /**
@@ -168,19 +159,11 @@ public final class Sites {
      * @param force follow even if this site has its own keys; keys that the source lacks are deleted
      */
     public CompletableFuture<SiteStatus> follow(List<Endpoint> source, boolean force) {
-        return caller.forUser(followInner(source, force));
-    }
-
-    CompletableFuture<SiteStatus> followInner(List<Endpoint> source, boolean force) {
-        return followInner(source, force ? Set.of(FollowOption.FORCE) : Set.of());
+        return follow(source, force ? Set.of(FollowOption.FORCE) : Set.of());
     }
 
     /** As {@link #follow(List, boolean)}, with more options. */
     public CompletableFuture<SiteStatus> follow(List<Endpoint> source, Set<FollowOption> options) {
-        return caller.forUser(followInner(source, options));
-    }
-
-    private CompletableFuture<SiteStatus> followInner(List<Endpoint> source, Set<FollowOption> options) {
         requireNonNull(source, "source");
         boolean keeps = options.contains(FollowOption.KEEP_CHANGES);
         FollowSiteRequest.Builder request = FollowSiteRequest.newBuilder()
@@ -190,14 +173,8 @@ public final class Sites {
         if (options.contains(FollowOption.WITH_USERS) || options.contains(FollowOption.OWN_USERS)) {
             request.setWithUsers(options.contains(FollowOption.WITH_USERS));
         }
-        return caller.write(SitesGrpc.getFollowMethod(), request.build()).thenApply(wire -> {
-            if (request.getWithUsers() && !keeps && !wire.getRecord().getCopiesUsers()) {
-                throw caller.refusal(
-                        Status.Code.FAILED_PRECONDITION,
-                        "this site follows, but can't copy users: upgrade all its members to 0.3.0 first");
-            }
-            return SiteStatus.of(wire);
-        });
+        return caller.forUser(
+                caller.write(SitesGrpc.getFollowMethod(), request.build()).thenApply(SiteStatus::of));
     }
 
     /**
@@ -213,11 +190,7 @@ public final class Sites {
      */
     public CompletableFuture<Switched> takeOver(KvClient from, Duration timeout) {
         requireNonNull(timeout, "timeout");
-        return caller.forUser(takeOverInner(from, timeout));
-    }
-
-    CompletableFuture<Switched> takeOverInner(KvClient from, Duration timeout) {
-        return new PlannedSwitchover(from.sites().calls, calls, timeout).start();
+        return caller.forUser(new PlannedSwitchover(from.sites().calls, calls, timeout).start());
     }
 
     /**
@@ -241,7 +214,7 @@ public final class Sites {
     }
 
     /**
-     * Makes an upgraded cluster use the newest feature level, which enables timelines. Its members can't go back to an
+     * Makes an upgraded cluster use the newest feature level. Its members can't go back to an
      * older release afterwards. The call is refused until all members are upgraded.
      */
     public CompletableFuture<SiteStatus> finishUpgrade() {
@@ -262,7 +235,7 @@ public final class Sites {
         return caller.forUser(promoteInner(force));
     }
 
-    CompletableFuture<Promoted> promoteInner(boolean force) {
+    private CompletableFuture<Promoted> promoteInner(boolean force) {
         LeadSiteRequest request =
                 LeadSiteRequest.newBuilder().setPromote(true).setForce(force).build();
         // Retry while the promotion waits for the source's site lease. The retries end because the lease expires, and
@@ -285,19 +258,11 @@ public final class Sites {
      */
     public CompletableFuture<Void> overtake(KvClient returned) {
         return caller.forUser(returned.sites().calls.current().thenCompose(there -> {
-            long revision = there.getHeader().getRevision();
             LeadSiteRequest request = LeadSiteRequest.newBuilder()
                     .setOvertaken(new Site(there.getHeader().getClusterId(), returned.endpoints()).wire())
-                    .setOvertakenRevision(revision)
+                    .setOvertakenRevision(there.getHeader().getRevision())
                     .build();
-            return calls.lead(request).thenAccept(here -> {
-                if (here.getHeader().getRevision() <= revision) {
-                    throw caller.refusal(
-                            Status.Code.FAILED_PRECONDITION,
-                            "the leading site can't skip past revision " + revision
-                                    + ": upgrade its members to a release after 0.4.0 first");
-                }
-            });
+            return calls.lead(request).thenAccept(here -> {});
         }));
     }
 

@@ -4,7 +4,6 @@ import io.lockstep.client.CallListener;
 import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.KvClientBuilder;
-import io.lockstep.client.SyncKvClient;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -53,13 +52,5 @@ public final class LockstepAutoConfiguration {
     LatchAndWorkerLifecycle lockstepLatchesAndWorkers(ListableBeanFactory beans, Environment environment) {
         return new LatchAndWorkerLifecycle(
                 beans, environment.getProperty("spring.main.keep-alive", Boolean.class, true));
-    }
-
-    /** This bean is for applications that were written for release 0.2.0. */
-    @Bean
-    @ConditionalOnMissingBean
-    @ConditionalOnSingleCandidate(KvClient.class)
-    SyncKvClient syncKvClient(KvClient client) {
-        return client.sync();
     }
 }

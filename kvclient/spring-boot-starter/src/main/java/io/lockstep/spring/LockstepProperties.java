@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -34,21 +33,6 @@ public record LockstepProperties(
         @DefaultValue("10s") Duration leaseTtl,
         @DefaultValue("") String prefix,
         @DefaultValue Config config) {
-    @ConstructorBinding
-    public LockstepProperties {}
-
-    /** @deprecated use the constructor with all settings */
-    @Deprecated(since = "0.3.0")
-    public LockstepProperties(
-            List<Endpoint> endpoints,
-            @Nullable String user,
-            String password,
-            Tls tls,
-            Duration timeout,
-            Duration keepAlive) {
-        this(endpoints, user, password, tls, timeout, keepAlive, Duration.ofSeconds(10), "", new Config(null, false));
-    }
-
     /**
      * The settings for using keys as a property source.
      *

@@ -2,7 +2,6 @@ package io.lockstep.spring;
 
 import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
-import io.lockstep.client.SyncKvClient;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
@@ -16,7 +15,7 @@ import org.springframework.core.annotation.Order;
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class MissingClientAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefinitionException> {
-    private static final Set<Class<?>> CLIENTS = Set.of(Keyspace.class, KvClient.class, SyncKvClient.class);
+    private static final Set<Class<?>> CLIENTS = Set.of(Keyspace.class, KvClient.class);
 
     @Override
     protected @Nullable FailureAnalysis analyze(Throwable failure, NoSuchBeanDefinitionException cause) {

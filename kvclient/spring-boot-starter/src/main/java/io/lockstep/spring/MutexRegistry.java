@@ -15,10 +15,7 @@ final class MutexRegistry implements LockRegistry {
         this.keys = keys;
     }
 
-    /**
-     * Escapes slashes, to use the same keys as release 0.3.0. In that release a holder of {@code a/b} would block
-     * {@code a}.
-     */
+    /** Escapes slashes, so that the keys of the lock {@code a/b} don't lie below those of the lock {@code a}. */
     @Override
     public Mutex obtain(Object key) {
         return keys.mutex("locks/" + key.toString().replace("%", "%25").replace("/", "%2F"));

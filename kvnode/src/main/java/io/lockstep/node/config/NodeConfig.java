@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The complete configuration of a node. Build it with {@link #embedded}: the constructors are public only for
- * compatibility. {@code initialCluster}, {@code newCluster} and {@code clusterToken} are used only while the
- * data directory is empty.
+ * The complete configuration of a node. Build it with {@link #embedded}, since the constructor changes with each new
+ * setting. {@code initialCluster}, {@code newCluster} and {@code clusterToken} are used only while the data directory
+ * is empty.
  *
  * @param name this member's name in {@code initialCluster}
  * @param dataDirectory where the node stores all its data; it is locked against a second process
@@ -85,99 +85,6 @@ public record NodeConfig(
                             + " certificates");
         }
         ports.checkClients(listenClientUrls, clientTls);
-    }
-
-    /**
-     * The constructor of release 0.2.0.
-     *
-     * @deprecated use {@link #embedded}
-     */
-    @Deprecated
-    public NodeConfig(
-            String name,
-            Path dataDirectory,
-            List<HostPort> listenClientUrls,
-            List<HostPort> advertiseClientUrls,
-            HostPort listenPeerUrl,
-            HostPort advertisePeerUrl,
-            Map<String, HostPort> initialCluster,
-            boolean newCluster,
-            String clusterToken,
-            Duration heartbeatInterval,
-            Duration electionTimeout,
-            double maxClockDrift,
-            NodeLimits limits,
-            Upkeep upkeep,
-            AuthSettings auth,
-            Optional<TlsFiles> clientTls,
-            Optional<TlsFiles> peerTls,
-            SiteAccess site) {
-        this(
-                name,
-                dataDirectory,
-                listenClientUrls,
-                advertiseClientUrls,
-                listenPeerUrl,
-                advertisePeerUrl,
-                initialCluster,
-                newCluster,
-                clusterToken,
-                heartbeatInterval,
-                electionTimeout,
-                maxClockDrift,
-                limits,
-                upkeep,
-                auth,
-                clientTls,
-                peerTls,
-                site,
-                Recovery.NONE,
-                Ports.DEFAULT);
-    }
-
-    /**
-     * The constructor of release 0.1.0.
-     *
-     * @deprecated use {@link #embedded}
-     */
-    @Deprecated
-    public NodeConfig(
-            String name,
-            Path dataDirectory,
-            List<HostPort> listenClientUrls,
-            List<HostPort> advertiseClientUrls,
-            HostPort listenPeerUrl,
-            HostPort advertisePeerUrl,
-            Map<String, HostPort> initialCluster,
-            boolean newCluster,
-            String clusterToken,
-            Duration heartbeatInterval,
-            Duration electionTimeout,
-            double maxClockDrift,
-            NodeLimits limits,
-            Upkeep upkeep,
-            AuthSettings auth,
-            Optional<TlsFiles> clientTls,
-            Optional<TlsFiles> peerTls) {
-        this(
-                name,
-                dataDirectory,
-                listenClientUrls,
-                advertiseClientUrls,
-                listenPeerUrl,
-                advertisePeerUrl,
-                initialCluster,
-                newCluster,
-                clusterToken,
-                heartbeatInterval,
-                electionTimeout,
-                maxClockDrift,
-                limits,
-                upkeep,
-                auth,
-                clientTls,
-                peerTls,
-                SiteAccess.NONE);
     }
 
     /**

@@ -35,7 +35,9 @@ public record NodeLimits(
             Settings.SNAPSHOT_LOG_BYTES.standard(),
             Settings.LOG_MARGIN.standard().intValue(),
             Settings.WATCH_PROGRESS_INTERVAL.standard(),
-            Settings.MAX_LEARNERS.standard().intValue());
+            Settings.MAX_LEARNERS.standard().intValue(),
+            Duration.ZERO,
+            Duration.ZERO);
 
     public NodeLimits {
         Settings.MAX_REQUEST_BYTES.check((long) maxRequestBytes);
@@ -46,29 +48,6 @@ public record NodeLimits(
         Settings.LOG_MARGIN.check((long) logMarginEntries);
         Settings.WATCH_PROGRESS_INTERVAL.check(watchProgressInterval);
         Settings.MAX_LEARNERS.check((long) maxLearners);
-    }
-
-    /** The constructor of release 0.3.0. */
-    public NodeLimits(
-            int maxRequestBytes,
-            int maxTxnOps,
-            int maxConcurrentStreams,
-            int snapshotEntries,
-            long snapshotBytes,
-            int logMarginEntries,
-            Duration watchProgressInterval,
-            int maxLearners) {
-        this(
-                maxRequestBytes,
-                maxTxnOps,
-                maxConcurrentStreams,
-                snapshotEntries,
-                snapshotBytes,
-                logMarginEntries,
-                watchProgressInterval,
-                maxLearners,
-                Duration.ZERO,
-                Duration.ZERO);
     }
 
     /**

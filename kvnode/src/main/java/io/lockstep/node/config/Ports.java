@@ -28,8 +28,16 @@ public record Ports(
         String reportedEtcdVersion,
         Map<HostPort, List<HostPort>> furtherAdvertisedPeerUrls,
         boolean etcdSnapshots) {
-    public static final Ports DEFAULT =
-            new Ports(List.of(), List.of(), List.of(), TlsOptions.DEFAULT, new Http(List.of(), List.of(), true, false));
+    public static final Ports DEFAULT = new Ports(
+            List.of(),
+            List.of(),
+            List.of(),
+            TlsOptions.DEFAULT,
+            new Http(List.of(), List.of(), true, false),
+            Pings.DEFAULT,
+            Settings.REPORTED_ETCD_VERSION.standard(),
+            Map.of(),
+            false);
 
     /**
      * The restrictions on HTTP. A list that contains "*" allows everything.
@@ -57,36 +65,6 @@ public record Ports(
     public record Pings(Duration interval, Duration timeout) {
         static final Pings DEFAULT =
                 new Pings(Settings.GRPC_KEEPALIVE_INTERVAL.standard(), Settings.GRPC_KEEPALIVE_TIMEOUT.standard());
-    }
-
-    /** Creates ports with the default pings. */
-    public Ports(
-            List<HostPort> morePeerUrls,
-            List<HostPort> clientHttpUrls,
-            List<HostPort> metricsUrls,
-            TlsOptions tls,
-            Http http) {
-        this(morePeerUrls, clientHttpUrls, metricsUrls, tls, http, Pings.DEFAULT);
-    }
-
-    /** Creates ports that report the default version of etcd. */
-    public Ports(
-            List<HostPort> morePeerUrls,
-            List<HostPort> clientHttpUrls,
-            List<HostPort> metricsUrls,
-            TlsOptions tls,
-            Http http,
-            Pings pings) {
-        this(
-                morePeerUrls,
-                clientHttpUrls,
-                metricsUrls,
-                tls,
-                http,
-                pings,
-                Settings.REPORTED_ETCD_VERSION.standard(),
-                Map.of(),
-                false);
     }
 
     public Ports {

@@ -26,8 +26,14 @@ public record SiteAccess(
         Optional<Path> passwordFile,
         Duration lease,
         boolean allowsOpen) {
-    public static final SiteAccess NONE =
-            new SiteAccess(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    public static final SiteAccess NONE = new SiteAccess(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Duration.ZERO,
+            false);
 
     public SiteAccess {
         if (!lease.isZero()) {
@@ -42,27 +48,6 @@ public record SiteAccess(
         Stream.of(authorities, certificate, key, passwordFile)
                 .flatMap(Optional::stream)
                 .forEach(SiteAccess::requireReadable);
-    }
-
-    /** Creates credentials for a site that must be as protected as the sites whose keys it holds. */
-    public SiteAccess(
-            Optional<Path> authorities,
-            Optional<Path> certificate,
-            Optional<Path> key,
-            Optional<String> user,
-            Optional<Path> passwordFile,
-            Duration lease) {
-        this(authorities, certificate, key, user, passwordFile, lease, false);
-    }
-
-    /** Creates credentials with the site lease ({@code --site-lease}) turned off. */
-    public SiteAccess(
-            Optional<Path> authorities,
-            Optional<Path> certificate,
-            Optional<Path> key,
-            Optional<String> user,
-            Optional<Path> passwordFile) {
-        this(authorities, certificate, key, user, passwordFile, Duration.ZERO);
     }
 
     private static void requireReadable(Path file) {

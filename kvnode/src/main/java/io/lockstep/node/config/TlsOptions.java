@@ -28,7 +28,7 @@ public record TlsOptions(
     static final Duration YEAR = Duration.ofDays(365);
 
     public static final TlsOptions DEFAULT =
-            new TlsOptions(true, true, List.of(), YEAR, OfPort.DEFAULT, OfPort.DEFAULT, Optional.empty());
+            new TlsOptions(true, true, List.of(), YEAR, OfPort.DEFAULT, OfPort.DEFAULT, Optional.empty(), true);
 
     /**
      * The TLS options of one port.
@@ -59,18 +59,6 @@ public record TlsOptions(
                         + ": without it, nobody is asked for a certificate");
             }
         }
-    }
-
-    /** Creates options with which a member must connect from an address that its certificate names. */
-    public TlsOptions(
-            boolean tls12,
-            boolean tls13,
-            List<String> cipherSuites,
-            Duration selfSignedValidity,
-            OfPort client,
-            OfPort peer,
-            Optional<TlsFiles> peerOutgoing) {
-        this(tls12, tls13, cipherSuites, selfSignedValidity, client, peer, peerOutgoing, true);
     }
 
     public TlsOptions {

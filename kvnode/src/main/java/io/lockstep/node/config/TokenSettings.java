@@ -22,18 +22,12 @@ public record TokenSettings(
     private static final Duration DEFAULT_TTL = Duration.ofMinutes(5);
 
     public static final TokenSettings SIMPLE =
-            new TokenSettings(Optional.empty(), Optional.empty(), Optional.empty(), DEFAULT_TTL);
+            new TokenSettings(Optional.empty(), Optional.empty(), Optional.empty(), DEFAULT_TTL, true);
 
     /** The value that turns tokens off. etcd's is the empty text, which an unset variable in a template gives too. */
     static final String NONE = "none";
 
     private static final String SETTING = "auth-token";
-
-    /** Creates settings with tokens. */
-    public TokenSettings(
-            Optional<String> signMethod, Optional<Path> publicKey, Optional<Path> privateKey, Duration ttl) {
-        this(signMethod, publicKey, privateKey, ttl, true);
-    }
 
     /**
      * Parses {@code none}, or etcd's format: {@code simple}, or {@code jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m}.
@@ -65,10 +59,10 @@ public record TokenSettings(
         int equals = option.indexOf('=');
         String value = option.substring(equals + 1);
         return switch (equals < 0 ? "" : option.substring(0, equals)) {
-            case "sign-method" -> new TokenSettings(Optional.of(value), publicKey, privateKey, ttl);
-            case "pub-key" -> new TokenSettings(signMethod, file(value), privateKey, ttl);
-            case "priv-key" -> new TokenSettings(signMethod, publicKey, file(value), ttl);
-            case "ttl" -> new TokenSettings(signMethod, publicKey, privateKey, duration(value));
+            case "sign-method" -> new TokenSettings(Optional.of(value), publicKey, privateKey, ttl, enabled);
+            case "pub-key" -> new TokenSettings(signMethod, file(value), privateKey, ttl, enabled);
+            case "priv-key" -> new TokenSettings(signMethod, publicKey, file(value), ttl, enabled);
+            case "ttl" -> new TokenSettings(signMethod, publicKey, privateKey, duration(value), enabled);
             default ->
                 throw ConfigException.of(SETTING, option, "is none of sign-method=, pub-key=, priv-key= and ttl=");
         };

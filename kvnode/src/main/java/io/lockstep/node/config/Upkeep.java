@@ -27,7 +27,9 @@ public record Upkeep(
             Settings.QUOTA_BACKEND_BYTES.standard(),
             OptionalLong.empty(),
             new CompactionRule.Off(),
-            Settings.CORRUPT_CHECK_TIME.standard());
+            Settings.CORRUPT_CHECK_TIME.standard(),
+            Optional.empty(),
+            Settings.SLOW_LEADER_HANDOVER.standard());
 
     private static final long DEFAULT_FREE_BYTES = 256L << 20;
     private static final int DEFAULT_FREE_PART = 20;
@@ -35,28 +37,6 @@ public record Upkeep(
     public Upkeep {
         Settings.QUOTA_BACKEND_BYTES.check(quotaBytes);
         Settings.MIN_FREE_BYTES.check(minFreeBytes.orElse(0));
-    }
-
-    /** The settings with the default for a slow leader. */
-    public Upkeep(
-            long quotaBytes,
-            OptionalLong minFreeBytes,
-            CompactionRule compaction,
-            Duration corruptCheckInterval,
-            Optional<ArchiveSettings> archive) {
-        this(
-                quotaBytes,
-                minFreeBytes,
-                compaction,
-                corruptCheckInterval,
-                archive,
-                Settings.SLOW_LEADER_HANDOVER.standard());
-    }
-
-    /** The settings without an archive. */
-    public Upkeep(
-            long quotaBytes, OptionalLong minFreeBytes, CompactionRule compaction, Duration corruptCheckInterval) {
-        this(quotaBytes, minFreeBytes, compaction, corruptCheckInterval, Optional.empty());
     }
 
     /** Returns the free space that a disk of the given size must keep. */

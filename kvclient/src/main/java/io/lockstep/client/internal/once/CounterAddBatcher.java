@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Adds to counters exactly once. Where the cluster has no call for that, it uses transactions with idempotency keys.
@@ -39,14 +38,12 @@ public final class CounterAddBatcher {
      * Where a counter is stored.
      *
      * @param name the counter's name in messages
-     * @param idempotencyPrefix the prefix of the counter's {@link IdempotencyKey}s; null to choose it as for an update
      */
-    public record CounterLocation(
-            ByteString key, String name, @Nullable ByteString idempotencyPrefix) {
+    public record CounterLocation(ByteString key, String name) {
         /**
          * @throws DefiniteFailure if the stored value is not a number
          */
-        public long number(RpcCaller caller, ByteString value) {
+        long number(RpcCaller caller, ByteString value) {
             try {
                 return CounterArithmetic.number(value);
             } catch (ArithmeticException other) {
@@ -70,19 +67,14 @@ public final class CounterAddBatcher {
     record Addition(AddRequest request, CompletableFuture<AddResponse> sum) {}
 
     public CompletableFuture<AddResponse> add(
-            ExactlyOnceCaller once,
-            CounterLocation location,
-            AddRequest.Builder addition,
-            NumberedWriteRouter.Need need) {
+            ExactlyOnceCaller once, CounterLocation location, AddRequest.Builder addition) {
         AddRequest request = addition.setKey(location.key()).build();
         CompletableFuture<Optional<AddResponse>> call =
-                once.caller().numbered(WritesGrpc.getAddMethod(), request, need);
+                once.caller().numbered(WritesGrpc.getAddMethod(), request, NumberedWriteRouter.Need.NUMBERS);
         return Futures.orElse(
                 Futures.cancelling(
                         call,
-                        call.exceptionallyCompose(failure -> lacksTtl(failure)
-                                ? CompletableFuture.completedFuture(Optional.empty())
-                                : CompletableFuture.failedFuture(named(failure, location)))),
+                        call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(named(failure, location)))),
                 () -> once.caller().calls().writers().isEnabled()
                         ? addWithIdempotencyKeys(once, location, request)
                         : Futures.orElse(
@@ -108,13 +100,6 @@ public final class CounterAddBatcher {
             }
             return Optional.empty();
         });
-    }
-
-    /** Whether a member of 0.3.0, or a cluster whose upgrade is not finished, has rejected an addition with a TTL. */
-    private static boolean lacksTtl(Throwable failure) {
-        return Futures.cause(failure) instanceof DefiniteFailure refused
-                && (refused.reason().contains("the write has none of put")
-                        || refused.reason().startsWith("lockstep: add with a ttl needs"));
     }
 
     /** Rewords the server's error about a value, so that it matches the error of the fallback with idempotency keys. */

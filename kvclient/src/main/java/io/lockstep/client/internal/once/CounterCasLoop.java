@@ -108,17 +108,15 @@ final class CounterCasLoop {
         Compare isUnchanged = Compare.modRevision(location.key()).equalTo(before.getModRevision());
         Function<IdempotencyKey, Txn> form = idempotencyKey -> Txn.when(idempotencyKey.isUnchanged(), isUnchanged)
                 .then(Op.put(location.key(), sum, options), idempotencyKey.change(ByteString.EMPTY));
-        ByteString idempotencyPrefix = location.idempotencyPrefix();
-        (idempotencyPrefix == null ? once.runFor(location.key(), form) : once.run(idempotencyPrefix, form, () -> false))
-                .whenComplete((written, failure) -> {
-                    if (written == null) {
-                        fail(failure);
-                    } else if (!written.happened()) {
-                        pause();
-                    } else {
-                        succeed(sums, written.revision());
-                    }
-                });
+        once.runFor(location.key(), form).whenComplete((written, failure) -> {
+            if (written == null) {
+                fail(failure);
+            } else if (!written.happened()) {
+                pause();
+            } else {
+                succeed(sums, written.revision());
+            }
+        });
     }
 
     private void succeed(List<AddResponse> sums, long revision) {
