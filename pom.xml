@@ -310,6 +310,8 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
+            <!-- The profile "checks" turns each warning into an error. -->
+            <showDeprecation>true</showDeprecation>
           </configuration>
         </plugin>
         <plugin>
@@ -724,8 +726,6 @@
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
                       <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF ${errorprone.off} -Xep:CollectionUndefinedEquality:OFF -Xep:JdkObsolete:OFF -Xep:LoopOverCharArray:OFF -Xep:NonApiType:OFF -Xep:NonAtomicVolatileUpdate:OFF</arg>
-                      <!-- Deprecated calls are tested for as long as they exist. -->
-                      <arg>-Xlint:-deprecation,-removal</arg>
                       <arg>-Werror</arg>
                     </compilerArgs>
                   </configuration>

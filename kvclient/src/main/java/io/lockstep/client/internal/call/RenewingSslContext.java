@@ -120,6 +120,7 @@ final class RenewingSslContext extends SslContext {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // netty still requires this method
     public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
         return current().applicationProtocolNegotiator();
     }

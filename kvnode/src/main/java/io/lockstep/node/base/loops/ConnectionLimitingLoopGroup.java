@@ -69,7 +69,7 @@ final class ConnectionLimitingLoopGroup extends AbstractEventExecutorGroup imple
     }
 
     @Override
-    @Deprecated
+    @SuppressWarnings("deprecation") // netty still requires this method
     public ChannelFuture register(Channel channel, ChannelPromise promise) {
         return loops.register(channel, promise);
     }
@@ -90,7 +90,7 @@ final class ConnectionLimitingLoopGroup extends AbstractEventExecutorGroup imple
     }
 
     @Override
-    @Deprecated
+    @SuppressWarnings("deprecation") // netty still requires this method
     public void shutdown() {
         loops.shutdown();
     }

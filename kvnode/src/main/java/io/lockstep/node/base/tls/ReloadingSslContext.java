@@ -39,6 +39,7 @@ final class ReloadingSslContext extends SslContext {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // netty still requires this method
     public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
         return port.withNewest(this, SslContext::applicationProtocolNegotiator);
     }

@@ -1,12 +1,12 @@
 package io.lockstep.node.boot.logging;
 
+import ch.qos.logback.classic.ClassicConstants;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.LayoutBase;
@@ -33,7 +33,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
  * instead.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
-public class LogConfigurator extends ContextAwareBase implements Configurator {
+public final class LogConfigurator extends ContextAwareBase implements Configurator {
     private static final String FILE_PROPERTY = "lockstep.log.file";
     public static final String LEVEL_PROPERTY = "lockstep.log.level";
     public static final String FORMAT_PROPERTY = "lockstep.log.format";
@@ -118,9 +118,9 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
 
     private static boolean hasFile() {
         ClassLoader classes = LogConfigurator.class.getClassLoader();
-        return System.getProperty(ContextInitializer.CONFIG_FILE_PROPERTY) != null
-                || classes.getResource(ContextInitializer.TEST_AUTOCONFIG_FILE) != null
-                || classes.getResource(ContextInitializer.AUTOCONFIG_FILE) != null;
+        return System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null
+                || classes.getResource(ClassicConstants.TEST_AUTOCONFIG_FILE) != null
+                || classes.getResource(ClassicConstants.AUTOCONFIG_FILE) != null;
     }
 
     private static Appender<ILoggingEvent> console(LoggerContext context) {
