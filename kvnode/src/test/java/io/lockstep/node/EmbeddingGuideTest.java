@@ -46,7 +46,7 @@ class EmbeddingGuideTest {
         "docs/use/embedding.md, java",
         "docs/use/embedding.md, xml",
         "README.md, xml",
-        "docs/use/java-dependencies.md, xml"
+        "docs/use/java-client.md, xml"
     })
     void everyBlock_standsInATestOrInTheApplication(String page, String language) throws IOException {
         String code = sources("kvnode/src/test")

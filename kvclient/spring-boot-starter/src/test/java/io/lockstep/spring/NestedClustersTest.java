@@ -2,6 +2,7 @@ package io.lockstep.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.junit.Lockstep;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -50,6 +52,16 @@ class NestedClustersTest {
 
     @Nested
     class Outer extends Base {
+        @Test
+        void logging_thatSpringBootHasSetUp_isQuietAboutTheCluster() {
+            Logger jraft = (Logger) LoggerFactory.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
+            Logger node = (Logger) LoggerFactory.getLogger("io.lockstep.node.KvNode");
+
+            assertThat(jraft.isWarnEnabled()).isFalse();
+            assertThat(node.isInfoEnabled()).isFalse();
+            assertThat(node.isWarnEnabled()).isTrue();
+        }
+
         @Nested
         @Lockstep(nodes = 1)
         class OwnCluster extends SameCluster {}

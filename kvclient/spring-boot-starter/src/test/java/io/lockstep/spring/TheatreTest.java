@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Codec;
 import io.lockstep.client.Compare;
@@ -16,8 +15,8 @@ import io.lockstep.client.Op;
 import io.lockstep.client.QueueWorker;
 import io.lockstep.client.Txn;
 import io.lockstep.client.WorkerOptions;
-import io.lockstep.node.embedded.EmbeddedCluster;
-import io.lockstep.node.junit.Lockstep;
+import io.lockstep.isolated.IsolatedCluster;
+import io.lockstep.isolated.Lockstep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +25,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -143,7 +141,7 @@ class TheatreTest {
     }
 
     @Test
-    void leaderKilled_bookingContinues(EmbeddedCluster cluster) {
+    void leaderKilled_bookingContinues(IsolatedCluster cluster) {
         seats.add("hamlet", 1);
         cluster.kill(cluster.awaitLeader());
         assertThat(seats.book("hamlet", "ada")).isTrue();
@@ -152,7 +150,7 @@ class TheatreTest {
     }
 
     @Test
-    void applicationCutOff_anotherInstanceTakesOver(EmbeddedCluster cluster, String[] endpoints) {
+    void applicationCutOff_anotherInstanceTakesOver(IsolatedCluster cluster, String[] endpoints) {
         await().atMost(LONG).until(latch::isLeader);
         try (KvClient other = KvClient.builder().endpoints(endpoints).build();
                 LeaderLatch rival =
@@ -186,15 +184,5 @@ class TheatreTest {
     @Test
     void report_isWrittenByTheLeader() {
         await().atMost(LONG).until(() -> keys.get("report").isPresent());
-    }
-
-    @Test
-    void logging_thatSpringBootHasSetUp_isQuietAboutTheCluster() {
-        Logger jraft = (Logger) LoggerFactory.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
-        Logger node = (Logger) LoggerFactory.getLogger("io.lockstep.node.KvNode");
-
-        assertThat(jraft.isWarnEnabled()).isFalse();
-        assertThat(node.isInfoEnabled()).isFalse();
-        assertThat(node.isWarnEnabled()).isTrue();
     }
 }
