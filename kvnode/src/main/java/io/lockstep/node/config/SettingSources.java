@@ -6,7 +6,6 @@ import io.lockstep.node.config.etcd.RawSetting;
 import io.lockstep.node.config.etcd.SettingTreatment;
 import io.lockstep.node.config.etcd.UnsupportedSettings;
 import io.lockstep.node.config.file.SettingsFile;
-import io.lockstep.node.config.file.SettingsFileDecoder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,7 +29,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * settings file, then in the {@code ETCD_} variables. Settings of etcd that Lockstep lacks are ignored or refused as
  * {@code EtcdSettings} says, wherever they are given.
  *
- * <p>Don't use this class in new programs. It is public only for compatibility.
+ * <p>This class is not part of the API.
  */
 public final class SettingSources implements IDefaultValueProvider {
     private static final String OWN = "LOCKSTEP_";
@@ -249,7 +248,7 @@ public final class SettingSources implements IDefaultValueProvider {
     private void takeFile(Path path) {
         Map<String, RawSetting> lines = new LinkedHashMap<>();
         try {
-            for (SettingsFile.Line line : SettingsFile.lines(text(path), known)) {
+            for (SettingsFile.Line line : SettingsFile.lines(path, known)) {
                 takeLine(path, line, lines);
             }
         } catch (SettingsFile.UnreadableException e) {
@@ -259,16 +258,8 @@ public final class SettingSources implements IDefaultValueProvider {
         security.addKnownLines(lines);
     }
 
-    private static String text(Path path) {
-        try {
-            return SettingsFileDecoder.read(path);
-        } catch (SettingsFile.UnreadableException e) {
-            throw ConfigException.of(FILE, path, String.valueOf(e.getMessage()));
-        }
-    }
-
     private void takeLine(Path path, SettingsFile.Line line, Map<String, RawSetting> lines) {
-        String place = (line.number() == 0 ? "" : "line " + line.number() + " of ") + path;
+        String place = "line " + line.number() + " of " + path;
         String setting = Settings.ETCD.flag(line.name().toLowerCase(Locale.ROOT)); // etcd ignores the case too
         String value = YamlValueConverter.asFlag(setting, line.value());
         boolean turnsTokensOff = inPlaceOfEtcd
@@ -289,7 +280,7 @@ public final class SettingSources implements IDefaultValueProvider {
                 + nearest(setting)
                         .map(name -> "; did you mean \"" + name + "\"?")
                         .orElse("")
-                + (line.number() == 0 ? "" : " (line " + line.number() + ")");
+                + " (line " + line.number() + ")";
         if (!inPlaceOfEtcd) {
             throw ConfigException.of(FILE, path, problem);
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lockstep.node.config.file.SettingsFileDecoder;
+import io.lockstep.node.config.file.SettingsFile;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -140,35 +140,40 @@ class SettingSourcesTest {
                 .hasMessageMatching("line 2 of .*node.yml: etcd's .* is not supported: .{10,}");
     }
 
-    /** Files that the releases before read, by the rules of Java's properties. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/srv/a\\tb", "C:\\data", "/srv/a\\\\b", "/srv/my\\ data", "/srv/\\u0041", "/srv/a\\"})
+    void backslash_inAValueWithoutQuotes_isAnOrdinaryCharacter(String typed) {
+        assertThat(file("data-dir: " + typed, "name: n1").dataDirectory()).hasToString(typed);
+    }
+
     @Test
-    void fileOfProperties_keepsItsMeaning() {
-        String[][] files = {
-            {"! a comment", "name=n1", "data-dir = /srv/my\\ data", "initial-cluster-token:\\u00fc\\:"},
-            {"  name: n1", "data-dir: /srv/my\\ data", "initial-cluster-token: \\u00fc\\", "  \\:"},
-            {"# a comment", "name: 'n1'", "data-dir \"/srv/my data\"", "initial-cluster-token: \"\\u00fc:\""}
-        };
-        for (String[] lines : files) {
-            NodeConfig config = file(lines);
-            assertThat(config.name()).isEqualTo("n1");
-            assertThat(config.dataDirectory()).hasToString("/srv/my data");
-            assertThat(config.clusterToken()).isEqualTo("ü:");
-        }
+    void file_ofJavaProperties_isRefusedWithTheRightForm() {
+        assertThatThrownBy(() -> file("# a node", "name=n1", "data-dir=/srv/data"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageEndingWith("line 2 is not a setting: write lines like \"data-dir: /var/lib/lockstep\"");
+    }
+
+    @Test
+    void setting_givenTwice_hasItsLastValue() {
         assertThat(file("name: n1", "name: n2").name()).isEqualTo("n2");
-        assertThat(file("initial-cluster-token: *x").clusterToken()).isEqualTo("*x");
-        assertThat(file("initial-cluster-token: &x").clusterToken()).isEqualTo("&x");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void file_asAnyEditorSavesIt_isTheSame(String charset) {
-        String text = "name: jürgen\r\ndata-dir:\u00A0/srv/a b \t\r\ninitial-cluster-token:\tt\r";
-        for (String mark : List.of("", "\uFEFF")) {
-            NodeConfig config = file((mark + text).getBytes(Charset.forName(charset)));
-            assertThat(config.name()).isEqualTo("jürgen");
-            assertThat(config.dataDirectory()).hasToString("/srv/a b");
-            assertThat(config.clusterToken()).isEqualTo("t");
-        }
+    @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true"})
+    void file_asAnyEditorSavesIt_isTheSame(String charset, boolean hasByteOrderMark) {
+        String text = "name: jürgen\r\ndata-dir:\u00A0/srv/a b \t\r\ninitial-cluster-token:\tt\rmax-txn-ops: 7\r";
+        NodeConfig config = file(((hasByteOrderMark ? "\uFEFF" : "") + text).getBytes(Charset.forName(charset)));
+        assertThat(config.name()).isEqualTo("jürgen");
+        assertThat(config.dataDirectory()).hasToString("/srv/a b");
+        assertThat(config.clusterToken()).isEqualTo("t");
+        assertThat(config.limits().maxTxnOps()).isEqualTo(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, jürgen", "UTF-16LE, n1"})
+    void file_inAnotherEncodingWithoutAByteOrderMark_isRefusedWithWhatToDo(String charset, String name) {
+        assertThatThrownBy(() -> file(("name: " + name).getBytes(Charset.forName(charset))))
+                .hasMessageEndingWith("as UTF-8");
     }
 
     @ParameterizedTest
@@ -182,7 +187,8 @@ class SettingSourcesTest {
                 "name: “n1” | line 2 has typographic quotes",
                 "name: \"n1 | line 3 is not valid YAML: found unexpected end of stream, while scanning a quoted scalar from"
                         + " line 2",
-                "data-dir: C:\\data | line 2 has a backslash in a value without quotes: put the value in single quotes",
+                "name: *x | line 2 refers to another one (*x)",
+                "name: &x | line 2 begins with &",
                 "max-txn-ops: [[1]] | line 2 is nested too deeply",
                 "--- {a: b} | line 2 begins a second document",
                 "config-file: other.yml | which is not a setting",
@@ -199,12 +205,10 @@ class SettingSourcesTest {
     void file_madeToTakeAllMemory_isRefusedAtOnce() {
         assertThatThrownBy(() -> file("a: &a [x, x]", "b: &b [*a, *a]", "name: [*b, *b]"))
                 .hasMessageContaining("line 2 refers to another one (*a)");
-        byte[] large = new byte[SettingsFileDecoder.MAX_BYTES + 1];
+        byte[] large = new byte[SettingsFile.MAX_BYTES + 1];
         Arrays.fill(large, (byte) '#');
         assertThatThrownBy(() -> file(large)).hasMessageContaining("is larger than 1048576 bytes");
         assertThatThrownBy(() -> file("name: " + "[".repeat(100_000))).isInstanceOf(ConfigException.class);
-        assertThatThrownBy(() -> file(new byte[] {'a', ':', '\n', (byte) 0xFC}))
-                .hasMessageContaining("is not UTF-8 text in line 2");
     }
 
     @Test
@@ -285,15 +289,5 @@ class SettingSourcesTest {
 
         Files.createFile(Files.createDirectories(named.resolve("state")).resolve("CURRENT"));
         assertThatNoException().isThrownBy(() -> sources.checkFirstStart(named));
-    }
-
-    @Test
-    void value_thatIsLongAndHasBackslashes_isReadOrRefusedInOneLine() {
-        String line = "initial-cluster-token: " + "a\\\\b".repeat(20_000);
-
-        assertThat(file(line).clusterToken()).isEqualTo("a\\b".repeat(20_000));
-        assertThatThrownBy(() -> file(line + "\\q"))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("line 1 has a backslash");
     }
 }

@@ -36,7 +36,7 @@ public final class SettingsFuzzTest {
                           cert-file:
                           client-cert-auth: false
                         """,
-                        "name=n1\r\nelection-timeout=2000\r\nsite-lease=10s\r\nauth-token=simple\r\n",
+                        "name: n1\r\nelection-timeout: 2000\r\nsite-lease: 10s\r\nauth-token: simple\r\n",
                         """
                         --name=n1
                         --initial-cluster
@@ -106,7 +106,7 @@ public final class SettingsFuzzTest {
 
     @Test
     void file_withAValueThatNoPathCanHold_isRefused() throws IOException {
-        for (String file : List.of("name=n\0", "name: \"n\\0\"", "auth-token=jwt,pub-key=\\ud800")) {
+        for (String file : List.of("name: n\0", "name: \"n\\0\"", "auth-token: \"jwt,pub-key=\\ud800\"")) {
             assertThat(namesIn(file.getBytes(StandardCharsets.UTF_8))).containsOnly("default");
         }
     }

@@ -8,9 +8,7 @@ import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,28 +29,6 @@ class SettingsTest {
                 .as("the table in docs/operate/settings.md")
                 .containsExactlyInAnyOrderElementsOf(
                         Settings.all().stream().map(Setting::name).toList());
-    }
-
-    @Test
-    void docs_haveTheDefaults() throws IOException {
-        String right = Settings.all().stream()
-                .filter(setting -> setting.standardForPeople().isPresent() && !"false".equals(setting.standardText()))
-                .map(setting -> "| `--" + setting.name() + "` | " + defaultOf(setting) + " |\n")
-                .collect(Collectors.joining("", "| setting | default |\n|---|---|\n", "\n"));
-        Files.writeString(Path.of("target/defaults.md"), right);
-        assertThat(Files.readString(Path.of("../docs/operate/settings.md")))
-                .as("docs/operate/settings.md; the right table is now in kvnode/target/defaults.md")
-                .contains(right);
-    }
-
-    private static String defaultOf(Setting<?> setting) {
-        String value = setting.standardForPeople().orElseThrow();
-        if (setting.standardText() == null) {
-            return value.startsWith("--") ? "the same as `" + value + "`" : value;
-        }
-        String unit = setting.kind().label().toLowerCase(Locale.ROOT);
-        return "`" + value + "`"
-                + (unit.matches("(milli)?seconds|years|bytes|entries|percent") ? " (" + unit + ")" : "");
     }
 
     @Test

@@ -2,18 +2,13 @@ package io.lockstep.node.config.file;
 
 import io.lockstep.node.config.etcd.EtcdSettings;
 import io.lockstep.node.config.file.SettingsFile.UnreadableException;
-import java.io.IOException;
-import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -27,6 +22,7 @@ import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
@@ -34,17 +30,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * {@code 007} stays as it was typed, each value has a line number, and aliases can't expand into gigabytes.
  */
 final class YamlSettingsParser {
-    /** Thrown if the text is not a YAML mapping of names to values. */
-    static final class NoMapping extends Exception {
-        private static final long serialVersionUID = 1L;
-    }
-
     /** Word processors and web pages substitute these characters for plain quotes. */
     private static final String TYPOGRAPHIC_QUOTES = "“”„‟‘’‚‛«»";
-
-    /** Matches a value in which each backslash starts a valid escape or line continuation of a properties file. */
-    private static final Pattern ESCAPED =
-            Pattern.compile("(?:[^\\\\\\n]|\\\\(?:[\\\\ :=#!tnrf]|u[0-9a-fA-F]{4}|\\n))*+");
 
     /** The deepest name in etcd's file has four parts: discovery-config.client.secure.cert. */
     private static final int MAX_DEPTH = 4;
@@ -67,11 +54,9 @@ final class YamlSettingsParser {
      */
     private record Anchored(String name, List<SettingsFile.Line> lines) {}
 
-    private final String text;
     private final Set<String> known;
     private final Map<String, Anchored> anchored = new HashMap<>();
     private final Iterator<Event> events;
-    private final Set<String> anchors = new HashSet<>();
     private final List<SettingsFile.Line> lines = new ArrayList<>();
 
     /** Bounds the recursion: a merged mapping may merge an alias, but no further mapping. */
@@ -79,13 +64,12 @@ final class YamlSettingsParser {
 
     /** @param known the names of Lockstep's settings; the value of another name may have any shape */
     YamlSettingsParser(String text, Set<String> known) {
-        this.text = text;
         this.known = known;
         LoadSettings settings = LoadSettings.builder().setUseMarks(true).build();
         this.events = new Parse(settings).parseString(text).iterator();
     }
 
-    List<SettingsFile.Line> read() throws NoMapping, UnreadableException {
+    List<SettingsFile.Line> read() throws UnreadableException {
         try {
             next(); // the stream begins
             if (next().getEventId() == Event.ID.StreamEnd) {
@@ -96,7 +80,7 @@ final class YamlSettingsParser {
                 return lines;
             }
             if (!(root instanceof MappingStartEvent)) {
-                throw new NoMapping();
+                throw wrong(root, "is not a setting: write lines like \"data-dir: /var/lib/lockstep\"");
             }
             mapping("");
             next(); // the document ends
@@ -104,9 +88,13 @@ final class YamlSettingsParser {
             return lines;
         } catch (MarkedYamlEngineException e) {
             throw new UnreadableException(
-                    "line " + line(e.getProblemMark()) + " is not valid YAML: " + e.getProblem() + began(e), false);
+                    "line " + line(e.getProblemMark()) + " is not valid YAML: " + e.getProblem() + began(e));
+        } catch (ReaderException e) {
+            throw new UnreadableException(String.format(
+                    "it has the character U+%04X, which YAML forbids: remove it, or save the file as UTF-8",
+                    e.getCodePoint()));
         } catch (YamlEngineException e) {
-            throw new UnreadableException("it is not valid YAML: " + e.getMessage(), false);
+            throw new UnreadableException("it is not valid YAML: " + e.getMessage());
         }
     }
 
@@ -234,7 +222,7 @@ final class YamlSettingsParser {
     }
 
     private void add(String name, ScalarEvent key, String value) {
-        lines.add(new SettingsFile.Line(name, value, line(key.getStartMark())));
+        lines.add(new SettingsFile.Line(name, value, line(key.getStartMark()), false));
     }
 
     /** Joins a YAML list with commas, as it would be written on the command line. */
@@ -259,71 +247,34 @@ final class YamlSettingsParser {
         return SKIPPED;
     }
 
-    private void requirePlainNode(Event event) throws UnreadableException {
+    private static void requirePlainNode(Event event) throws UnreadableException {
         if (event instanceof AliasEvent alias) {
             String name = alias.getAlias().getValue();
-            // If the alias names no anchor, the text may not be YAML at all, but a properties file with a value that
-            // begins with "*".
-            throw new UnreadableException(
-                    "line " + line(event.getStartMark()) + " refers to another one (*" + name
-                            + "): write the value out, or put it in quotes",
-                    anchors.contains(name));
+            throw wrong(event, "refers to another one (*" + name + "): write the value out, or put it in quotes");
         }
-        Optional<Anchor> anchor = ((NodeEvent) event).getAnchor();
-        anchor.ifPresent(name -> anchors.add(name.getValue()));
-        if (anchor.isPresent()
-                && event instanceof ScalarEvent scalar
+        if (event instanceof ScalarEvent scalar
+                && scalar.getAnchor().isPresent()
                 && scalar.getValue().isEmpty()) {
-            throw new UnreadableException(
-                    "line " + line(event.getStartMark()) + " begins with & and has nothing else: put it in quotes",
-                    false);
+            throw wrong(event, "begins with & and has nothing else: put it in quotes");
         }
         Optional<String> tag = event instanceof ScalarEvent scalar
                 ? scalar.getTag()
                 : event instanceof CollectionStartEvent collection ? collection.getTag() : Optional.empty();
         if (tag.filter(name -> !name.startsWith("tag:yaml.org,2002:")).isPresent()) {
-            throw new UnreadableException(
-                    "line " + line(event.getStartMark()) + " begins with !: put the value in quotes", false);
+            throw wrong(event, "begins with !: put the value in quotes");
         }
     }
 
-    private String text(ScalarEvent scalar) throws UnreadableException {
+    private static String text(ScalarEvent scalar) throws UnreadableException {
         String value = scalar.getValue();
-        if (!scalar.isPlain() || value.isEmpty()) {
-            return value;
-        }
-        if (TYPOGRAPHIC_QUOTES.indexOf(value.charAt(0)) >= 0) {
+        if (scalar.isPlain() && !value.isEmpty() && TYPOGRAPHIC_QUOTES.indexOf(value.charAt(0)) >= 0) {
             throw wrong(scalar, "has typographic quotes: write \"...\" or '...'");
         }
-        return value.indexOf('\\') < 0 ? value : unescaped(scalar);
-    }
-
-    /**
-     * Resolves backslash escapes as a properties file does, for files of older releases. Unquoted YAML has no escapes.
-     */
-    private String unescaped(ScalarEvent scalar) throws UnreadableException {
-        String source = text.substring(
-                index(scalar.getStartMark().orElseThrow()),
-                index(scalar.getEndMark().orElseThrow()));
-        if (!ESCAPED.matcher(source).matches()) {
-            throw wrong(scalar, "has a backslash in a value without quotes: put the value in single quotes, '...'");
-        }
-        Properties properties = new Properties();
-        try {
-            properties.load(new StringReader("v=" + source));
-        } catch (IOException e) {
-            throw new IllegalStateException("reading from a string failed unexpectedly", e);
-        }
-        return properties.getProperty("v", "");
-    }
-
-    /** Converts the parser's position, in code points, to an index of the string. */
-    private int index(Mark mark) {
-        return text.offsetByCodePoints(0, mark.getIndex());
+        return value;
     }
 
     private static UnreadableException wrong(Event event, String what) {
-        return new UnreadableException("line " + line(event.getStartMark()) + " " + what, true);
+        return new UnreadableException("line " + line(event.getStartMark()) + " " + what);
     }
 
     private static int line(Optional<Mark> place) {
