@@ -1,12 +1,15 @@
 package io.lockstep.node.archive.store;
 
 import com.google.common.hash.Hashing;
+import com.google.common.io.ByteStreams;
+import com.google.common.io.CharStreams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +26,7 @@ import java.util.zip.CRC32C;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /**
  * The stored format of an object. A checksum detects damage, and with a key the content is also encrypted.
@@ -62,9 +66,10 @@ final class ObjectEnvelope {
     private void read(Path file) throws IOException {
         String text;
         try (InputStream in = Files.newInputStream(file)) {
-            // A key is ASCII, so UTF-16 differs only in its byte order mark and its zero bytes.
-            text = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8)
-                    .replaceAll("[\\x00\ufeff\ufffd]", "");
+            // This reader honours a byte order mark, which PowerShell writes.
+            text = CharStreams.toString(new YamlUnicodeReader(ByteStreams.limit(in, MAX_FILE_BYTES)));
+        } catch (CharacterCodingException e) {
+            throw noKey(file + " is not UTF-8 text, so it");
         } catch (IOException e) {
             throw new IOException("--archive-key-file can't be read: " + ExceptionMessages.of(e), e);
         }
