@@ -9,8 +9,6 @@ import io.lockstep.node.raft.latency.SlowPart;
 import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.ReplicatedState;
-import io.lockstep.node.state.mvcc.ReadView;
-import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -129,14 +127,6 @@ final class NodeStatusAdapter implements NodeStatus {
     @Override
     public EtcdApiVersion etcdVersion() {
         return etcdVersion;
-    }
-
-    @Override
-    public EtcdApiVersion clusterVersion() {
-        try (ReadView view = state.acquireView()) {
-            return etcdVersion.ofCluster(
-                    view.members().stream().map(MemberRecord::getProductVersion).toList());
-        }
     }
 
     @Override

@@ -32,7 +32,7 @@ final class DowngradeHandler {
 
     /** From 3.6 on, etcd reports success even if no downgrade was enabled. */
     private static DowngradeResponse cancelled(EtcdApiVersion cluster) {
-        if (cluster.minor() <= EtcdApiVersion.OF_OLD_RELEASES.minor()) {
+        if (cluster.minor() < 6) {
             throw new KvException.Rejected(KvError.NO_INFLIGHT_DOWNGRADE);
         }
         return DowngradeResponse.newBuilder().setVersion(cluster.shortText()).build();

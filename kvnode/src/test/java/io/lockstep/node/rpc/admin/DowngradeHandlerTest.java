@@ -50,7 +50,7 @@ class DowngradeHandlerTest {
 
         assertThat(DowngradeHandler.answer(cancel, EtcdApiVersion.DEFAULT).getVersion())
                 .isEqualTo("3.7");
-        assertThatThrownBy(() -> DowngradeHandler.answer(cancel, EtcdApiVersion.OF_OLD_RELEASES))
+        assertThatThrownBy(() -> DowngradeHandler.answer(cancel, new EtcdApiVersion(5, 0)))
                 .hasMessage("etcdserver: no inflight downgrade job");
     }
 
