@@ -1,5 +1,6 @@
 package io.lockstep.node;
 
+import com.google.common.base.Throwables;
 import io.grpc.Channel;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.boot.wiring.HostEnvironment;
@@ -8,12 +9,17 @@ import io.lockstep.node.boot.wiring.SimulatedPeerFaults;
 import io.lockstep.node.boot.wiring.StartupCatchUpWait;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.proto.failure.ExceptionMessages;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.ServiceConfigurationError;
 
 /** One node of a cluster, running in this process. Any thread may call it. */
 public final class KvNode implements AutoCloseable {
+    private static final String LIBRARY_HINT = "; your application's RocksDB, gRPC, Netty or protobuf may be too old:"
+            + " import lockstep-bom, or run the cluster in another process; see docs/use/embedding.md";
+
     private final Node node;
     private final NodeFaults faults;
 
@@ -60,8 +66,20 @@ public final class KvNode implements AutoCloseable {
                     StartupCatchUpWait.NONE);
             return new KvNode(Node.start(config, host));
         } catch (Node.NotStarted e) {
-            throw new NodeStartException(String.valueOf(e.getMessage()), Objects.requireNonNull(e.getCause()));
+            throw new NodeStartException(
+                    e.getMessage() + (suggestsOldLibrary(e) ? LIBRARY_HINT : ""), Objects.requireNonNull(e.getCause()));
+        } catch (RuntimeException | LinkageError | ServiceConfigurationError e) {
+            if (suggestsOldLibrary(e)) {
+                throw new NodeStartException(ExceptionMessages.of(e) + LIBRARY_HINT, e);
+            }
+            throw e;
         }
+    }
+
+    /** An old library lacks a class or a method. RocksDB instead returns null for an option that it does not know. */
+    private static boolean suggestsOldLibrary(Throwable failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof LinkageError || cause instanceof NullPointerException);
     }
 
     private static void refuseLogLevel(String level) {

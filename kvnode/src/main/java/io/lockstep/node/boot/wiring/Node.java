@@ -24,8 +24,6 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.FileSystemException;
 import java.util.List;
-import java.util.Optional;
-import java.util.ServiceConfigurationError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -213,18 +211,7 @@ public final class Node implements AutoCloseable {
         } catch (FileSystemException | UncheckedIOException e) {
             throw new NotStarted(ExceptionMessages.of(e), e);
         } catch (IOException | RaftStartException | StateOpenException | StorageException | HeapTooSmallException e) {
-            requireNoOutdatedLibrary(e);
             throw new NotStarted(String.valueOf(e.getMessage()), e);
-        } catch (RuntimeException | LinkageError | ServiceConfigurationError e) {
-            requireNoOutdatedLibrary(e);
-            throw e;
-        }
-    }
-
-    private static void requireNoOutdatedLibrary(Throwable failure) throws NotStarted {
-        Optional<String> explanation = OutdatedLibraries.explain(failure, Node.class.getClassLoader());
-        if (explanation.isPresent()) {
-            throw new NotStarted(explanation.get(), failure);
         }
     }
 
