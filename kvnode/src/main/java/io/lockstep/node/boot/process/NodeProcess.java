@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +70,6 @@ public final class NodeProcess implements Callable<Integer> {
 
     private Runnable onStarted = () -> {};
     private SettingSources sources = SettingSources.none();
-    private ContainerDataDirFallback containerDataDirFallback = new ContainerDataDirFallback(Map.of(), List.of());
 
     public NodeProcess() {
         this(Map.of());
@@ -109,8 +107,7 @@ public final class NodeProcess implements Callable<Integer> {
                     + " addresses, or put a TCP load balancer in front of them");
         }
         boolean onlyHelp = !arguments.isEmpty() && HELP.containsAll(arguments);
-        containerDataDirFallback = ContainerDataDirFallback.of(arguments, onlyHelp ? Map.of() : environment);
-        sources = SettingSources.of(arguments, containerDataDirFallback.environment(), Settings.names());
+        sources = SettingSources.of(arguments, onlyHelp ? Map.of() : environment, Settings.names());
         line.setDefaultValueProvider(sources);
         return sources.arguments().toArray(String[]::new);
     }
@@ -126,6 +123,7 @@ public final class NodeProcess implements Callable<Integer> {
 
     /** @throws ConfigException if a node can't start with the settings that were parsed */
     NodeConfig config() {
+        ImageDataDirGuard.check(sources, environment);
         NodeConfig config = flags.toConfig();
         sources.checkFirstStart(config.dataDirectory());
         sources.checkSecurity();
@@ -133,8 +131,7 @@ public final class NodeProcess implements Callable<Integer> {
     }
 
     List<String> warnings() {
-        return Stream.concat(sources.warnings().stream(), containerDataDirFallback.warnings().stream())
-                .toList();
+        return sources.warnings();
     }
 
     private static int refuse(@Nullable String why) {
