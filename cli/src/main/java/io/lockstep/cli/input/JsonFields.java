@@ -1,7 +1,6 @@
 package io.lockstep.cli.input;
 
 import com.google.protobuf.ByteString;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -30,9 +29,6 @@ public final class JsonFields {
         require(
                 text.isEmpty() || base64.isEmpty(),
                 "both \"" + name + "\" and \"" + name + "_base64\" are present: keep one");
-        require(
-                StandardCharsets.UTF_8.newEncoder().canEncode(text.orElse("")),
-                "\"" + name + "\" has an unpaired UTF-16 surrogate");
         try {
             return text.map(ByteString::copyFromUtf8)
                     .or(() -> base64.map(Base64.getDecoder()::decode).map(ByteString::copyFrom));

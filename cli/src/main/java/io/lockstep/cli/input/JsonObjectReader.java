@@ -1,162 +1,165 @@
 package io.lockstep.cli.input;
 
+import static io.lockstep.cli.input.JsonFields.require;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.MalformedJsonException;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
 import java.io.InputStream;
-import java.util.HexFormat;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Reads a sequence of flat JSON objects, which may span lines. Every value is returned as text, and null fields are
- * omitted. Any other input throws {@link IllegalArgumentException} with the reason.
+ * omitted. Any other input throws {@link IllegalArgumentException} with the reason, and a file that can't be read throws
+ * {@link UncheckedIOException}.
  */
 public final class JsonObjectReader {
-    /** JSON's white space, a byte order mark where files were joined, and the character that ends a DOS file. */
-    private static final String BLANK = " \t\r\n\ufeff\u001a";
+    /** Matches a byte order mark where files were joined, and the character that ends a DOS file. */
+    private static final Pattern BLANK = Pattern.compile("[\ufeff\u001a]+");
 
-    private static final int QUOTED_CHARS = 30;
+    /** Gson reports its position only as text. */
+    private static final Pattern LINE = Pattern.compile(" at line (\\d+)");
+
+    private static final String NO_OBJECT =
+            "this is not a JSON object in UTF-8: remove the line, or save the file as UTF-8";
 
     /** The size limit of one object. It is far above the largest request, even if every byte is escaped. */
     private static final int MAX_CHARS = 64 << 20;
 
+    /** The limit on the text between two objects. A device that was named by mistake then fails at once. */
+    private static final int MAX_CHARS_BETWEEN = 1 << 20;
+
     private static final int MAX_FIELDS = 100;
 
-    private final UnicodeFileReader reader;
-    private int line = 1;
-    private int charsLeft;
+    private final BoundedReader text;
+    private final JsonReader json;
 
     public JsonObjectReader(InputStream file) {
-        this.reader = new UnicodeFileReader(file);
+        this.text = new BoundedReader(new TextNormalisingStream(new BufferedInputStream(file)));
+        this.json = new JsonReader(text);
     }
 
     /** Returns the current line number, counted from 1. */
     public int line() {
-        return line;
+        Matcher line = LINE.matcher(json.toString());
+        return line.find() ? Integer.parseInt(line.group(1)) : 1;
     }
 
     public boolean hasNext() {
-        for (int c = reader.peek(); c != UnicodeFileReader.END; c = reader.peek()) {
-            if (BLANK.indexOf(c) < 0) {
-                return true;
+        text.limit(MAX_CHARS_BETWEEN, NO_OBJECT);
+        // In its strict mode, Gson allows nothing after the first object.
+        json.setStrictness(Strictness.LENIENT);
+        try {
+            while (json.peek() == JsonToken.STRING) {
+                require(BLANK.matcher(json.nextString()).matches(), NO_OBJECT);
             }
-            reader.advance();
-            if (c == '\n' || c == '\r') {
-                line++;
-            }
-            if (c == '\r' && reader.peek() == '\n') {
-                reader.advance();
-            }
+            require(
+                    json.peek() != JsonToken.BEGIN_ARRAY,
+                    "this is an array: write one object a line, as jq -c '.[]' does");
+            require(json.peek() == JsonToken.BEGIN_OBJECT || json.peek() == JsonToken.END_DOCUMENT, NO_OBJECT);
+            return json.peek() == JsonToken.BEGIN_OBJECT;
+        } catch (EOFException blankFile) {
+            return false;
+        } catch (MalformedJsonException wrong) {
+            throw new IllegalArgumentException(NO_OBJECT, wrong);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
         }
-        return false;
     }
 
+    /** Returns the object that {@link #hasNext} has found. */
     public JsonFields next() {
-        Map<String, String> fields = new LinkedHashMap<>();
-        charsLeft = MAX_CHARS;
-        JsonFields.require(
-                !hasNext() || peek() != '[', "this is an array: write one object a line, as jq -c '.[]' does");
-        expect('{');
-        do {
-            String name = string();
-            expect(':');
-            boolean quoted = hasNext() && peek() == '"';
-            String value = quoted ? string() : word();
-            if ((quoted || !value.equals("null")) && fields.put(name, value) != null) {
-                throw new IllegalArgumentException("\"" + name + "\" appears twice");
+        text.limit(MAX_CHARS, "the object is longer than " + (MAX_CHARS >> 20) + " MiB");
+        json.setStrictness(Strictness.STRICT);
+        try {
+            Map<String, String> fields = new LinkedHashMap<>();
+            json.beginObject();
+            while (json.hasNext()) {
+                String name = json.nextName();
+                if (json.peek() == JsonToken.NULL) {
+                    json.nextNull();
+                } else if (fields.put(name, value(name)) != null) {
+                    throw new IllegalArgumentException("\"" + name + "\" appears twice");
+                }
+                require(fields.size() <= MAX_FIELDS, "the object has too many fields");
             }
-            JsonFields.require(fields.size() <= MAX_FIELDS, "the object has too many fields");
-        } while (skip(','));
-        expect('}');
-        return new JsonFields(fields);
-    }
-
-    private String word() {
-        String found = reader.ahead(QUOTED_CHARS);
-        StringBuilder word = new StringBuilder();
-        while (Character.isLetterOrDigit(peek()) || "+-.".indexOf(peek()) >= 0) {
-            word.append(take());
-        }
-        if (!word.toString().matches("true|false|null|\\d+")) {
-            throw unexpected("a text in quotes or a whole number", found);
-        }
-        return word.toString();
-    }
-
-    private String string() {
-        expect('"');
-        StringBuilder value = new StringBuilder();
-        for (char c = take(); c != '"'; c = take()) {
-            if (c == '\n' || c == '\r') {
-                throw new IllegalArgumentException("the line ends inside a text: it was wrapped or cut off");
-            }
-            value.append(c == '\\' ? escaped() : c);
-        }
-        return value.toString();
-    }
-
-    private char escaped() {
-        int known = "\"\\/bfnrt".indexOf(peek());
-        if (known >= 0) {
-            reader.advance();
-            return "\"\\/\b\f\n\r\t".charAt(known);
-        }
-        if (peek() != 'u') {
-            throw unexpected("an escape such as \\n or \\\\");
-        }
-        reader.advance();
-        int code = 0;
-        for (int i = 0; i < 4; i++) {
-            if (!HexFormat.isHexDigit(peek())) {
-                throw unexpected("a hexadecimal digit");
-            }
-            code = code * 16 + HexFormat.fromHexDigit(take());
-        }
-        return (char) code;
-    }
-
-    private void expect(char wanted) {
-        if (!skip(wanted)) {
-            throw unexpected(String.valueOf(wanted));
+            json.endObject();
+            return new JsonFields(fields);
+        } catch (EOFException | MalformedJsonException wrong) {
+            throw new IllegalArgumentException(explain(wrong), wrong);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
         }
     }
 
-    private boolean skip(char wanted) {
-        if (!hasNext()) {
-            throw cutOff();
+    private String value(String name) throws IOException {
+        JsonToken kind = json.peek();
+        if (kind == JsonToken.BOOLEAN) {
+            return String.valueOf(json.nextBoolean());
         }
-        boolean found = peek() == wanted;
-        if (found) {
-            reader.advance();
+        String value = kind == JsonToken.STRING || kind == JsonToken.NUMBER ? json.nextString() : "";
+        if (kind != JsonToken.STRING && !value.matches("\\d+")) {
+            throw new IllegalArgumentException("expected a text in quotes or a whole number for \"" + name + "\"");
         }
-        return found;
+        return value;
     }
 
-    private char take() {
-        char c = peek();
-        reader.advance();
-        if (--charsLeft < 0) {
-            throw new IllegalArgumentException("the object is longer than " + (MAX_CHARS >> 20) + " MiB");
+    private String explain(IOException syntaxError) {
+        if (text.hasEnded) {
+            return "the file is cut off in the middle of an object: the export has failed here, or the copy is incomplete";
         }
-        return c;
-    }
-
-    private char peek() {
-        int c = reader.peek();
-        if (c == UnicodeFileReader.END) {
-            throw cutOff();
+        String message = String.valueOf(syntaxError.getMessage());
+        if (message.startsWith("Unpaired surrogate")) {
+            return "this is not UTF-8, or has an unpaired UTF-16 surrogate: save the file as UTF-8";
         }
-        return (char) c;
+        // Gson's advice is for programmers, and the caller names the line.
+        String reason =
+                message.replaceAll("(?s)^Use JsonReader.* to accept | in strict mode| line \\d+| path \\$.*", "");
+        return "this is not valid JSON (" + reason + "): correct the line, or export again";
     }
 
-    private static IllegalArgumentException cutOff() {
-        return new IllegalArgumentException(
-                "the file is cut off in the middle of an object: the export has failed here, or the copy is incomplete");
-    }
+    /** Limits how much Gson may read. Gson itself would read a token of any size into memory. */
+    private static final class BoundedReader extends InputStreamReader {
+        private int charsLeft;
+        private String refusal = "";
+        private boolean hasEnded;
 
-    private IllegalArgumentException unexpected(String wanted) {
-        return unexpected(wanted, reader.ahead(QUOTED_CHARS));
-    }
+        /**
+         * An invalid byte becomes an unpaired surrogate, which Gson refuses. A decoder that threw would do
+         * so up to a whole buffer before the byte's line.
+         */
+        BoundedReader(InputStream utf8) {
+            super(
+                    utf8,
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .onMalformedInput(CodingErrorAction.REPLACE)
+                            .replaceWith("\udc00"));
+        }
 
-    private static IllegalArgumentException unexpected(String wanted, String found) {
-        return new IllegalArgumentException("expected " + wanted + " at \"" + found + "\"");
+        void limit(int chars, String refusal) {
+            this.charsLeft = chars;
+            this.refusal = refusal;
+        }
+
+        @Override
+        public int read(char[] chars, int from, int length) throws IOException {
+            int count = super.read(chars, from, length);
+            hasEnded = count < 0;
+            charsLeft -= count;
+            require(charsLeft >= 0, refusal);
+            return count;
+        }
     }
 }

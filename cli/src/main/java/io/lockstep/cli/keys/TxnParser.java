@@ -36,7 +36,7 @@ import picocli.CommandLine.ParameterException;
  * </pre>
  *
  * Input that is empty, is cut off or continues after the end is refused. Only the last blank line may be missing,
- * since scripts for 0.2.0 leave it out.
+ * since people and editors often leave it out.
  */
 final class TxnParser {
     /** The largest value of {@code --max-txn-ops}. */

@@ -150,7 +150,7 @@ final class AtATerminalTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"import, line 1: expected {", "put k, more than 64 MiB"})
+    @CsvSource({"import, line 1: this is not a JSON object", "put k, more than 64 MiB"})
     void endlessInput_isRefused(String line, String why) {
         InputStream yes = new InputStream() {
             @Override
