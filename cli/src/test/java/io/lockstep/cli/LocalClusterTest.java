@@ -285,11 +285,6 @@ final class LocalClusterTest {
         assertThat(refusal("cut 1 nod2")).contains("there is no node \"nod2\"");
         assertThat(refusal("cut 1 n2 node3")).contains("all 3 are named");
         assertThat(refusal("cut 1 --delay 1h")).contains("from 1ms to 10s");
-        Path pidFile = folder.resolve(".lockstep/node2/node.pid");
-        String own = Files.readString(pidFile);
-        Files.writeString(pidFile, own.replace(" faults", "")); // as release 0.4.0 writes it
-        assertThat(refusal("cut 1")).contains("node2 runs an older release");
-        Files.writeString(pidFile, own);
         assertThat(succeed("heal")).startsWith("nothing to heal");
     }
 
@@ -463,15 +458,14 @@ final class LocalClusterTest {
     }
 
     @Test
-    void up_portIsTaken_saysByWhomAndStartsNothing() throws IOException {
+    void up_portIsTaken_saysHowToFindItsOwnerAndStartsNothing() throws IOException {
         try (ServerSocket taken = new ServerSocket(ports.get(1), 1, InetAddress.getLoopbackAddress())) {
             KvRun.Result result = up();
 
             assertThat(result.exitCode()).isEqualTo(1);
             assertThat(result.err())
-                    .contains("port " + taken.getLocalPort() + ", which node2 needs, is taken by pid "
-                            + ProcessHandle.current().pid())
-                    .contains("java")
+                    .contains("port " + taken.getLocalPort() + ", which node2 needs, is taken")
+                    .contains("lsof -i :" + taken.getLocalPort())
                     .contains("--client-ports");
             assertThat(result.err().lines()).hasSize(1);
             assertThat(result.out()).doesNotContain("starts");

@@ -92,11 +92,6 @@ final class CutCommand implements Callable<Integer> {
             throw new CommandFailed("no node runs, so nothing was cut: " + site.command("up") + " starts the cluster");
         }
         for (LocalNode node : local.nodes()) {
-            if (node.ignoresFaults()) {
-                throw new CommandFailed(
-                        node.name() + " runs an older release, so nothing was cut: restart the cluster with "
-                                + site.command("down") + " and " + site.command("up") + ", which keeps its data");
-            }
             if (node.pid().isEmpty() && !FreePorts.isFree(local.file().peerPort(node.number()))) {
                 throw new CommandFailed("a process that \"kv up\" did not start has the peer port of " + node.name()
                         + ", so nothing was cut: stop it, and run " + site.command("start " + node.number()));

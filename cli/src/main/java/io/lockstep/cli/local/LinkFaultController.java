@@ -74,7 +74,7 @@ final class LinkFaultController implements AutoCloseable {
             if (node.isPaused()) {
                 console.note(node.name() + " is paused, and applies the change once it continues: "
                         + cluster.site().command("start " + node.number()));
-            } else if (node.isUp() && !node.ignoresFaults()) {
+            } else if (node.isUp()) {
                 boolean mayHaveLeader = faults.cuts().isEmpty() || majority.contains(node.index());
                 await(node, receipt -> receipt.faults().equals(faults) && (mayHaveLeader || !receipt.hasLeader()));
             }

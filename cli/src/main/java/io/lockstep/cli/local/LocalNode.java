@@ -116,13 +116,6 @@ public final class LocalNode {
         }
     }
 
-    /** Whether the node runs a release that does not know {@code kv cut}. */
-    boolean ignoresFaults() {
-        return PidFile.read(pidFile())
-                .filter(file -> file.isAlive() && !file.followsFaults())
-                .isPresent();
-    }
-
     /** Whether the node has died without {@code kv down} or {@code kv kill}. */
     public boolean hasCrashed() {
         return Files.exists(pidFile()) && pid().isEmpty();
@@ -132,10 +125,8 @@ public final class LocalNode {
     Optional<String> portTaken() {
         for (int port : List.of(clientPort(), cluster.peerPort(number))) {
             if (!FreePorts.isFree(port)) {
-                String owner = Processes.listener(port)
-                        .map(process -> "by pid " + process.pid() + " (" + process.command() + ")")
-                        .orElse("by another process (\"sudo lsof -i :" + port + "\" shows which)");
-                return Optional.of("port " + port + ", which " + name() + " needs, is taken " + owner);
+                return Optional.of("port " + port + ", which " + name()
+                        + " needs, is taken by another process (\"sudo lsof -i :" + port + "\" shows which)");
             }
         }
         return Optional.empty();

@@ -9,20 +9,17 @@ import java.util.Optional;
 /**
  * Identifies a node's process. After a crash or a reboot the pid may belong to another process, which must not be
  * killed. So the file also holds the process's start time and the machine's boot id.
- *
- * @param followsFaults whether the process obeys {@code kv cut}; one that release 0.4.0 or older started does not
  */
-record PidFile(long pid, long startTicks, String bootId, boolean followsFaults) {
+record PidFile(long pid, long startTicks, String bootId) {
     /** Describes a newly started process. If it has already exited, the start time is 0, which matches no process. */
     static PidFile of(long pid) {
-        return new PidFile(pid, Processes.startTicks(pid).orElse(0), Processes.bootId(), true);
+        return new PidFile(pid, Processes.startTicks(pid).orElse(0), Processes.bootId());
     }
 
     static Optional<PidFile> read(Path file) {
         try {
             String[] fields = Files.readString(file).strip().split(" ");
-            return Optional.of(
-                    new PidFile(Long.parseLong(fields[0]), Long.parseLong(fields[1]), fields[2], fields.length > 3));
+            return Optional.of(new PidFile(Long.parseLong(fields[0]), Long.parseLong(fields[1]), fields[2]));
         } catch (IOException | RuntimeException absentOrDamaged) {
             return Optional.empty();
         }
@@ -30,7 +27,7 @@ record PidFile(long pid, long startTicks, String bootId, boolean followsFaults) 
 
     void write(Path file) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        Files.writeString(temporary, pid + " " + startTicks + " " + bootId + (followsFaults ? " faults\n" : "\n"));
+        Files.writeString(temporary, pid + " " + startTicks + " " + bootId + "\n");
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 

@@ -2,16 +2,11 @@ package io.lockstep.cli.local;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * The process operations of {@code kv up}. Each uses Linux's interfaces, and has a fallback for other systems such as
@@ -19,13 +14,8 @@ import java.util.Set;
  */
 final class Processes {
     private static final Path PROC = Path.of("/proc");
-    private static final String LISTENING = "0A";
-    private static final int MAX_COMMAND_CHARS = 120;
 
     private Processes() {}
-
-    /** A process that holds a port. */
-    record Owner(long pid, String command) {}
 
     /**
      * Returns the first words of a command line whose process outlives the terminal. Where {@code setsid} is missing,
@@ -96,69 +86,5 @@ final class Processes {
         } catch (IOException absent) {
             return "unknown";
         }
-    }
-
-    private static String commandLine(long pid) {
-        try {
-            byte[] raw = Files.readAllBytes(PROC.resolve(pid + "/cmdline"));
-            return new String(raw, StandardCharsets.UTF_8).replace('\0', ' ').strip();
-        } catch (IOException gone) {
-            return "";
-        }
-    }
-
-    /** Returns the process that listens on this port, if this user may see it. */
-    static Optional<Owner> listener(int port) {
-        Set<String> inodes = new HashSet<>();
-        for (String table : List.of("net/tcp", "net/tcp6")) {
-            collectInodes(PROC.resolve(table), port, inodes);
-        }
-        return inodes.isEmpty() ? Optional.empty() : ownerOf(inodes);
-    }
-
-    private static void collectInodes(Path table, int port, Set<String> inodes) {
-        String suffix = String.format(Locale.ROOT, ":%04X", port);
-        try {
-            for (String line : Files.readAllLines(table)) {
-                String[] fields = line.strip().split("\\s+");
-                if (fields.length > 9 && fields[1].endsWith(suffix) && fields[3].equals(LISTENING)) {
-                    inodes.add("socket:[" + fields[9] + "]");
-                }
-            }
-        } catch (IOException absent) {
-            // No IPv6 here, or no /proc: the port's owner stays unknown.
-        }
-    }
-
-    private static Optional<Owner> ownerOf(Set<String> sockets) {
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
-            for (Path process : processes) {
-                if (holds(process.resolve("fd"), sockets)) {
-                    long pid = Long.parseLong(process.getFileName().toString());
-                    return Optional.of(new Owner(pid, shortened(commandLine(pid))));
-                }
-            }
-        } catch (IOException absent) {
-            return Optional.empty();
-        }
-        return Optional.empty();
-    }
-
-    private static boolean holds(Path descriptors, Set<String> sockets) {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(descriptors)) {
-            for (Path entry : entries) {
-                if (Files.isSymbolicLink(entry)
-                        && sockets.contains(Files.readSymbolicLink(entry).toString())) {
-                    return true;
-                }
-            }
-        } catch (IOException | java.nio.file.DirectoryIteratorException goneOrForbidden) {
-            return false;
-        }
-        return false;
-    }
-
-    private static String shortened(String command) {
-        return command.length() <= MAX_COMMAND_CHARS ? command : command.substring(0, MAX_COMMAND_CHARS) + "...";
     }
 }
