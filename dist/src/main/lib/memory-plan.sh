@@ -81,7 +81,7 @@ read_given_limit() {
   fail "LOCKSTEP_MEMORY_LIMIT is \"$LOCKSTEP_MEMORY_LIMIT\": give a whole number with a unit, such as 512Mi or 2Gi"
 }
 
-# Sets what the user's options say about memory. -XX:MaxRAM replaces the limit, as in scripts for releases up to 0.7.0.
+# Sets what the user's options say about memory. -XX:MaxRAM replaces the limit.
 read_given_sizes() { # options in the order in which Java reads them
   given_heap='' given_percent='' given_young='' least_heap=0
   for option; do
@@ -120,7 +120,7 @@ plan_memory() { # the user's options
   find_limit
   # "kv up" runs several nodes under one limit.
   [ -n "$limit" ] && to_mib "${KV_NODES_SHARING_MEMORY-}m" && limit=$((limit / mib))
-  read_given_sizes ${from_files-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} $1 ${_JAVA_OPTIONS-}
+  read_given_sizes ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} $1 ${_JAVA_OPTIONS-}
   [ -z "${LOCKSTEP_MEMORY_LIMIT-}" ] || read_given_limit
   [ -n "$limit" ] || return 0
   planned=-Dlockstep.memory.limitMiB=$limit

@@ -202,19 +202,6 @@ final class LauncherMemoryTest {
     }
 
     @Test
-    void node_withItsHeapInAFileOfOptions_keepsTheCollectorAndItsGenerations() throws Exception {
-        machine(512);
-        write("options", "# -Xmx1g\n-Xmx224m -XX:+UseCompressedOops -XX:MaxGCPauseMillis=50");
-        variables.put("JDK_JAVA_OPTIONS", "@" + home.resolve("options"));
-
-        run("kv", "node");
-
-        assertThat(mebibytes("MaxHeapSize")).isEqualTo(224);
-        assertThat(mebibytes("MaxNewSize")).isEqualTo(48);
-        assertThat(settings).containsEntry("UseParallelGC", "true");
-    }
-
-    @Test
     void nodes_ofALocalCluster_shareTheLimit() throws Exception {
         machine(1536);
         variables.put("KV_NODES_SHARING_MEMORY", "3");

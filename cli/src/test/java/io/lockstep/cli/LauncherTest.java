@@ -67,7 +67,7 @@ final class LauncherTest {
     @Test
     void etcdAndEtcdutl_copiedOutOfTheInstallation_adviseALink() throws Exception {
         for (String name : List.of("etcd", "etcdutl")) {
-            Path copy = temporary.resolve(name);
+            Path copy = temporary.toRealPath().resolve(name);
             write(copy, Files.readString(LAUNCHER.resolveSibling(name)));
 
             assertThat(run(copy, Map.of()))
@@ -241,6 +241,27 @@ final class LauncherTest {
         assertThat(run(link, Map.of("LC_ALL", "de_DE.UTF-8"), "status"))
                 .startsWith("de_DE.UTF-8")
                 .contains(home.resolve("lib/client.jar").toString());
+    }
+
+    @Test
+    void etcdAndEtcdutl_byRelativeLinksToLinks_findTheirFolder() throws Exception {
+        for (String name : List.of("etcd", "etcdutl")) {
+            write(home.resolve("bin").resolve(name), Files.readString(LAUNCHER.resolveSibling(name)));
+            Files.createSymbolicLink(temporary.resolve(name), Path.of("my programs/bin", name));
+            Path link = Files.createSymbolicLink(temporary.resolve(name + "-link"), Path.of(name));
+
+            assertThat(run(link, Map.of()))
+                    .contains(home.resolve("lib/server.jar").toString());
+        }
+    }
+
+    @Test
+    void command_isToldWhetherItsOutputIsAPipe() throws Exception {
+        String script = "\"$1\" status > \"$2\"; cat \"$2\"";
+
+        assertThat(run(Map.of(), "status")).contains("-Dkv.piped=true", "-Dkv.errorsShown=false");
+        assertThat(run(Path.of("/bin/sh"), Map.of(), "-c", script, "sh", home + "/bin/kv", temporary + "/file"))
+                .contains("-Dkv.piped=false");
     }
 
     @Test

@@ -168,6 +168,7 @@ final class ScriptsTest {
         ProcessBuilder builder = new ProcessBuilder(
                 java,
                 "-XX:TieredStopAtLevel=1",
+                "-Dkv.piped=true", // as the launcher reports
                 "-cp",
                 System.getProperty("java.class.path"),
                 Kv.class.getName(),

@@ -58,6 +58,8 @@ public final class PasswordReader {
         if (console.shared().isPresent()) {
             return console.shared().get().prompter();
         }
+        // Java's console comes first: JLine echoes the password if TERM is "dumb", and hides the prompt if the terminal
+        // has no size.
         java.io.Console terminal = System.console();
         if (terminal != null) {
             return Optional.of(prompt -> typed(terminal, prompt));
