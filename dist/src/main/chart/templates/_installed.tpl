@@ -31,18 +31,6 @@ each one. But it does not look at lower numbers: it would stop a ready member wh
 {{- join " " $awaited }}
 {{- end }}
 
-{{- /*
-Not empty if the release was last changed by a chart that left a part of updateStrategy to Kubernetes' defaults, which Helm can't
-remove. So its upgrade is held by a partition, where a deleted pod returns with the old template. The charts up to 0.2.0 set nothing.
-Those up to 0.7.0 did not set maxUnavailable, which exists where the feature MaxUnavailableStatefulSet is on.
-*/}}
-{{- define "lockstep.fromOldChart" }}
-{{- if not (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-founders" .Release.Name)) }}true{{ end }}
-{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
-{{- $hasField := dig "spec" "updateStrategy" "rollingUpdate" "maxUnavailable" "" $set }}
-{{- if and $hasField (not (dig "metadata" "annotations" "sets-max-unavailable" "" $set)) }}true{{ end }}
-{{- end }}
-
 {{- /* The size in the template for disks, which Kubernetes does not let anybody change. */}}
 {{- define "lockstep.templateSize" }}
 {{- $size := .Values.storage.size }}

@@ -22,7 +22,6 @@ metadata:
   labels: {{- include "lockstep.labels" . | nindent 4 }}
   annotations:
     founders: "{{ $founders }}"
-    sets-max-unavailable: "true"
     {{- if not (include "lockstep.staysOpen" .) }}
     limits-clients: "true"
     {{- end }}
@@ -36,8 +35,6 @@ spec:
   {{- /* maxUnavailable is Kubernetes' default. But Helm can only remove what it has set, and OnDelete allows no such field. */}}
   {{- if not (include "lockstep.awaited" .) }}
   updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0, maxUnavailable: 1}}
-  {{- else if include "lockstep.fromOldChart" . }}
-  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: {{ .Values.replicas }}, maxUnavailable: 1}}
   {{- else }}
   # On hold until the next upgrade, since a member is down. Only a pod that is deleted gets the new template.
   updateStrategy: {type: OnDelete, rollingUpdate: null}
@@ -175,7 +172,7 @@ spec:
             timeoutSeconds: 5
           # The reason why a member does not start, in "kubectl describe pod".
           terminationMessagePolicy: FallbackToLogsOnError
-          resources: {{- include "lockstep.resources" . | nindent 12 }}
+          resources: {{- toYaml (.Values.resources | default dict) | nindent 12 }}
           {{- if semverCompare ">=1.27-0" .Capabilities.KubeVersion.Version }}
           # A member reads its memory limit only when it starts.
           resizePolicy: [{resourceName: memory, restartPolicy: RestartContainer}]
