@@ -11,15 +11,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.LocalDate;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The result of one test, saved as one line of JSON. So the names of the components must not change.
  *
  * @param faults how many faults had a verified effect
  * @param why the first problem, or empty if the test is valid
- * @param date the day of the run; null in older files
- * @param commit the git commit that was tested; null in older files
+ * @param date the day of the run
+ * @param commit the git commit that was tested
  */
 public record CellResult(
         String workload,
@@ -30,8 +29,8 @@ public record CellResult(
         int faults,
         String command,
         String why,
-        @Nullable String date,
-        @Nullable String commit) {
+        String date,
+        String commit) {
     private static final Gson GSON = new Gson();
     /** The system property in which the {@code kv} script passes its own path. */
     private static final String LAUNCHER = "kv.launcher";

@@ -3,7 +3,6 @@ package io.lockstep.jepsen.participant;
 import io.lockstep.harness.cluster.RequestedCompaction;
 import io.lockstep.jepsen.check.EventLog;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The deviations that checkers must tolerate in a run.
@@ -12,28 +11,20 @@ import org.jspecify.annotations.Nullable;
  * @param beforeAtOnce false if the server may omit the previous values in a watch's first response, as etcd does
  * @param clockDrift the fraction by which a server's clock may be off, which shortens or lengthens leases
  * @param troubles the times during which faults were in effect, or the cluster did not work; they do not overlap
- * @param leaseConditions null in the files of 0.6.0 and older
+ * @param leaseConditions what the run has measured about the times in which leases may end late
  */
 public record CheckerTolerances(
         List<RequestedCompaction> compactions,
         boolean beforeAtOnce,
         double clockDrift,
         List<FaultInterval> troubles,
-        @Nullable LeaseConditions leaseConditions) {
+        LeaseConditions leaseConditions) {
     /** The time from the start of a fault until the recovery from it, in {@link System#nanoTime}. */
     public record FaultInterval(long fromNanos, long toNanos) {}
 
     public CheckerTolerances {
         compactions = List.copyOf(compactions);
         troubles = List.copyOf(troubles);
-    }
-
-    CheckerTolerances(
-            List<RequestedCompaction> compactions,
-            boolean beforeAtOnce,
-            double clockDrift,
-            List<FaultInterval> troubles) {
-        this(compactions, beforeAtOnce, clockDrift, troubles, null);
     }
 
     /** Returns whether an event may lack its previous value, although the watch asked for it. */

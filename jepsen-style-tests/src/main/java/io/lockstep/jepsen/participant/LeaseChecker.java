@@ -31,7 +31,7 @@ final class LeaseChecker {
     private final Map<String, Long> goneNanos;
     private final CheckerTolerances tolerances;
     private final ViolationCollector violations = new ViolationCollector();
-    private final @Nullable LeaseBoundChecker bound;
+    private final LeaseBoundChecker bound;
     private int expired;
     private int revoked;
     private long latestNanos;
@@ -40,8 +40,7 @@ final class LeaseChecker {
         this.log = log;
         this.goneNanos = goneNanos;
         this.tolerances = tolerances;
-        LeaseConditions conditions = tolerances.leaseConditions();
-        this.bound = conditions == null ? null : new LeaseBoundChecker(tolerances, conditions, violations);
+        this.bound = new LeaseBoundChecker(tolerances, tolerances.leaseConditions(), violations);
     }
 
     /** @param watches watches of all leased keys; the first one to see a deletion gives the time of that deletion */
@@ -52,7 +51,7 @@ final class LeaseChecker {
         if (checker.expired == 0) {
             checker.violations.inconclusive("no lease was left to expire");
         }
-        String measured = checker.bound == null ? "" : checker.bound.finish();
+        String measured = checker.bound.finish();
         return checker.violations.result(
                 NAME,
                 String.format(
@@ -140,7 +139,7 @@ final class LeaseChecker {
         }
         if (tolerances.faultFreeNanos(dueNanos, gone) > longestNanos + LATE_NANOS) {
             violations.violation(lifetime.picture(gone), "ended %.3f s late: %s", (gone - dueNanos) / 1e9, lifetime);
-        } else if (bound != null) {
+        } else {
             bound.judge(lifetime, revision, gone);
         }
         latestNanos = Math.max(latestNanos, gone - dueNanos);

@@ -138,7 +138,7 @@ final class FaultMatrixTest {
     }
 
     private static CellResult valid(MatrixCell cell) {
-        return new CellResult(cell.workload(), cell.faults(), cell.seed(), Verdict.VALID, 10, 1, "", "", null, null);
+        return new CellResult(cell.workload(), cell.faults(), cell.seed(), Verdict.VALID, 10, 1, "", "", "", "");
     }
 
     @Test

@@ -29,7 +29,7 @@ class LeaseCheckerTest {
     private boolean attached = true;
     private Long revokeSentNanos;
     private long toldNanos;
-    private CheckerTolerances tolerances = new CheckerTolerances(List.of(), true, 0, List.of());
+    private CheckerTolerances tolerances = TestTolerances.of(List.of(), true, 0, List.of());
 
     private LeaseCheckerTest() {
         renewals.add(new LeaseLifetime.Renewal(0, SECOND / 10, 3));
@@ -73,7 +73,7 @@ class LeaseCheckerTest {
     void check_goneAsEarlyAsItsClockMayBeFast_isValid() {
         toldNanos = 5 * SECOND / 2;
         assertThat(check().problems()).singleElement().asString().startsWith("ended 0.500 s early");
-        tolerances = new CheckerTolerances(List.of(), true, 0.25, List.of());
+        tolerances = TestTolerances.of(List.of(), true, 0.25, List.of());
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
         toldNanos = 2 * SECOND;
         assertThat(check().problems()).singleElement().asString().startsWith("ended 0.400 s early");
@@ -83,7 +83,7 @@ class LeaseCheckerTest {
     void check_goneLongAfterItsTime_isInvalid_butForTroubles() {
         toldNanos = 17 * SECOND;
         assertThat(check().problems()).singleElement().asString().startsWith("ended 13.900 s late");
-        tolerances = new CheckerTolerances(
+        tolerances = TestTolerances.of(
                 List.of(), true, 0, List.of(new CheckerTolerances.FaultInterval(2 * SECOND, 5 * SECOND)));
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
     }

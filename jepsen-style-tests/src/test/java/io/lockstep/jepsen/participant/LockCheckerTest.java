@@ -47,7 +47,7 @@ final class LockCheckerTest {
     }
 
     private CheckResult check(double clockDrift) {
-        CheckerTolerances tolerances = new CheckerTolerances(List.of(), true, clockDrift, List.of());
+        CheckerTolerances tolerances = TestTolerances.of(List.of(), true, clockDrift, List.of());
         return LockChecker.check(holds, new EventLog(log, log.size() + 1L), tolerances);
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("full")
 final class ParticipantHistoryTest {
-    private static final CheckerTolerances LEEWAY = new CheckerTolerances(
+    private static final CheckerTolerances LEEWAY = TestTolerances.of(
             List.of(new RequestedCompaction(3, 7)), false, 0.25, List.of(new CheckerTolerances.FaultInterval(1, 2)));
     private static final EventLog.Change PUT =
             new EventLog.Change(2, "w/a \"\u00e9", new KeyVersion("w/a \"\u00e9", "v\n", 2, 2, 1));

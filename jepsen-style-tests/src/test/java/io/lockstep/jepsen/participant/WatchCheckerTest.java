@@ -52,7 +52,7 @@ class WatchCheckerTest {
     }
 
     private static CheckResult check(List<WatchRecord> records) {
-        return WatchChecker.check(records, LOG, new CheckerTolerances(List.of(), true, 0, List.of()));
+        return WatchChecker.check(records, LOG, TestTolerances.of(List.of(), true, 0, List.of()));
     }
 
     @Test
@@ -124,7 +124,7 @@ class WatchCheckerTest {
 
     @Test
     void check_serverThatForgetsTheFirstValueBefore_isExcusedForTheFirstAnswerAlone() {
-        CheckerTolerances forgetful = new CheckerTolerances(List.of(), false, 0, List.of());
+        CheckerTolerances forgetful = TestTolerances.of(List.of(), false, 0, List.of());
         WatchMessage.Events first = events(3, seen(BOTH_A, null), seen(BOTH_B, null));
         WatchMessage.Events last = events(5, seen(DELETE_A, null));
         List<WatchMessage> messages = List.of(created(3, 3), first, LAST);
@@ -144,8 +144,7 @@ class WatchCheckerTest {
         return WatchChecker.check(
                         List.of(record),
                         LOG,
-                        new CheckerTolerances(
-                                List.of(new RequestedCompaction(compacted, sentNanos)), true, 0, List.of()))
+                        TestTolerances.of(List.of(new RequestedCompaction(compacted, sentNanos)), true, 0, List.of()))
                 .verdict();
     }
 
@@ -219,7 +218,7 @@ class WatchCheckerTest {
 
     private static CheckResult checkAfterCompactionTo(long revision, WatchSpec spec, WatchMessage... messages) {
         CheckerTolerances tolerances =
-                new CheckerTolerances(List.of(new RequestedCompaction(revision, 0)), true, 0, List.of());
+                TestTolerances.of(List.of(new RequestedCompaction(revision, 0)), true, 0, List.of());
         return WatchChecker.check(List.of(new WatchRecord("w", spec, 5, List.of(messages))), LOG, tolerances);
     }
 
