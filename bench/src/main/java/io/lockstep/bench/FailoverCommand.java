@@ -5,15 +5,17 @@ import static io.lockstep.bench.compare.NumberFormatting.figure;
 import io.lockstep.bench.compare.MinMedianMax;
 import io.lockstep.bench.compare.RoundResults;
 import io.lockstep.bench.compare.SystemUnderTest;
-import io.lockstep.bench.failover.SteadyWriter;
+import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.slow.Outcome;
 import io.lockstep.bench.slow.RunSize;
 import io.lockstep.bench.slow.Situation;
 import io.lockstep.bench.slow.SituationRunner;
 import io.lockstep.bench.slow.SituationTable;
 import io.lockstep.harness.cluster.LoopbackCluster;
+import io.lockstep.harness.cluster.ProbeLoad;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -173,32 +175,33 @@ final class FailoverCommand extends ClusterBenchCommand {
 
     private boolean measureKills() throws IOException, InterruptedException {
         LoopbackCluster cluster = start(system());
-        SteadyWriter writer =
-                own(new SteadyWriter(connect(cluster, 1), cluster.endpoints().size()));
+        ProbeLoad writer = own(ProbeLoad.start(connect(cluster, 1).channels(), ProbeLoad.Spec.STEADY_PUTS));
         RoundResults<Double> gaps = RoundResults.of(rounds, cluster, (same, round) -> {
             TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
             int leader = cluster.leader();
             long killNanos = System.nanoTime();
             cluster.kill(leader);
-            double millis = writer.awaitWriteSince(killNanos, TIMEOUT_SECONDS) / 1e6;
+            Duration pause = writer.awaitWriteSince(killNanos, Duration.ofSeconds(TIMEOUT_SECONDS))
+                    .orElseThrow(() -> new LoadFailedException("no write has succeeded for " + TIMEOUT_SECONDS + " s"));
+            double millis = pause.toNanos() / 1e6;
             printLine("%2d: killed the leader n%d; writes resumed after %,.0f ms", round, leader + 1, millis);
             cluster.restart(leader);
             cluster.awaitReady();
             return millis;
         });
-        return verdict(MinMedianMax.of(gaps.results()), writer.stop());
+        return verdict(MinMedianMax.of(gaps.results()), writer.stopAndVerify());
     }
 
-    private boolean verdict(MinMedianMax gaps, SteadyWriter.Outcome written) {
+    private boolean verdict(MinMedianMax gaps, ProbeLoad.Result written) {
         printLine(new TextTable("killed", "least ms", "median ms", "longest ms", "acknowledged", "unknown", "lost")
                 .row(
                         (long) rounds,
                         figure("%,.0f", gaps.least()),
                         figure("%,.0f", gaps.median()),
                         figure("%,.0f", gaps.greatest()),
-                        written.acknowledged(),
-                        written.unknown(),
-                        written.lost()));
-        return written.lost() == 0 && gaps.median() <= wantedMillis;
+                        written.calls() - written.failed(),
+                        written.failed(),
+                        written.wrong()));
+        return written.wrong() == 0 && gaps.median() <= wantedMillis;
     }
 }

@@ -10,16 +10,15 @@ import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
+import io.lockstep.harness.process.Pacer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
@@ -35,7 +34,8 @@ final class OpenLoopLoadGenerator implements AutoCloseable {
     static final int CALLS_PER_SECOND = 20;
     private static final ByteString READ_KEY = ByteString.copyFromUtf8("lab/price");
     private static final int VALUE_BYTES = 100;
-    private static final long RECONNECT_EVERY_NANOS = Duration.ofMillis(300).toNanos();
+    private static final long PERIOD_NANOS = Duration.ofSeconds(1).toNanos() / CALLS_PER_SECOND;
+    private static final int PERIODS_PER_RECONNECT = 6;
 
     private final LabCluster labCluster;
     private final Queue<CallSample> samples = new ConcurrentLinkedQueue<>();
@@ -43,55 +43,47 @@ final class OpenLoopLoadGenerator implements AutoCloseable {
     private final AtomicLongArray written = new AtomicLongArray(LabCluster.NODES + 1);
 
     private final ByteString value = ByteString.copyFrom(new byte[VALUE_BYTES]);
-    private final Thread thread;
-    /** Set by the caller's thread, read by the sender's. */
-    private volatile boolean stopped;
+    /** In the order in which they call within a period. */
+    private final List<Client> clients = new ArrayList<>();
+
+    private final Pacer pacer = new Pacer("lab-traffic", CALLS_PER_SECOND, this::sendPeriod);
     /** When the most recent failed or late call ended. Written by gRPC's threads, read by the caller's. */
     private volatile long lastFailureNanos = System.nanoTime();
-    /** Written by the sender's thread, read after it ended. */
+    /** Written by the pacer's thread, read after it ended. */
     private long latestNanos;
 
-    /** The next call of one client, and when it is due. */
-    private record Turn(ConsistencyOrAckLevel level, int node, int sequence, long dueNanos) {}
+    /** @param offsetNanos when the client calls, counted from the beginning of each period */
+    private record Client(ConsistencyOrAckLevel level, int node, long offsetNanos) {}
+
+    /** One call of one client. */
+    private record Turn(ConsistencyOrAckLevel level, int node, int sequence) {}
 
     private OpenLoopLoadGenerator(LabCluster labCluster, long seed) {
         this.labCluster = labCluster;
-        this.thread = new Thread(() -> send(seed), "lab-traffic");
-        thread.setDaemon(true);
+        SplittableRandom random = new SplittableRandom(seed);
+        for (ConsistencyOrAckLevel level : ConsistencyOrAckLevel.values()) {
+            for (int node = 1; node <= LabCluster.NODES; node++) {
+                clients.add(new Client(level, node, random.nextLong(PERIOD_NANOS)));
+            }
+        }
+        clients.sort(Comparator.comparingLong(Client::offsetNanos));
     }
 
     static OpenLoopLoadGenerator start(LabCluster labCluster, long seed) {
         OpenLoopLoadGenerator load = new OpenLoopLoadGenerator(labCluster, seed);
-        load.thread.start();
+        load.pacer.start();
         return load;
     }
 
-    private void send(long seed) {
-        long periodNanos = Duration.ofSeconds(1).toNanos() / CALLS_PER_SECOND;
-        SplittableRandom random = new SplittableRandom(seed);
-        PriorityQueue<Turn> turns = new PriorityQueue<>(Comparator.comparingLong(Turn::dueNanos));
-        long began = System.nanoTime();
-        for (ConsistencyOrAckLevel level : ConsistencyOrAckLevel.values()) {
-            for (int node = 1; node <= LabCluster.NODES; node++) {
-                turns.add(new Turn(level, node, 0, began + random.nextLong(periodNanos)));
-            }
+    private void sendPeriod(long number, long beginNanos) throws InterruptedException {
+        if (number % PERIODS_PER_RECONNECT == 0) {
+            labCluster.reconnect();
         }
-        long reconnectNanos = began;
-        while (!stopped) {
-            Turn turn = turns.remove();
-            for (long left = turn.dueNanos() - System.nanoTime();
-                    left > 0;
-                    left = turn.dueNanos() - System.nanoTime()) {
-                LockSupport.parkNanos(left);
-            }
-            long late = System.nanoTime() - turn.dueNanos();
-            latestNanos = Math.max(latestNanos, late);
-            if (turn.dueNanos() - reconnectNanos > RECONNECT_EVERY_NANOS) {
-                labCluster.reconnect();
-                reconnectNanos = turn.dueNanos();
-            }
-            send(turn);
-            turns.add(new Turn(turn.level(), turn.node(), turn.sequence() + 1, turn.dueNanos() + periodNanos));
+        for (Client client : clients) {
+            long dueNanos = beginNanos + client.offsetNanos();
+            Pacer.sleepUntil(dueNanos);
+            latestNanos = Math.max(latestNanos, System.nanoTime() - dueNanos);
+            send(new Turn(client.level(), client.node(), (int) number));
         }
     }
 
@@ -185,8 +177,7 @@ final class OpenLoopLoadGenerator implements AutoCloseable {
 
     /** Stops sending, waits until every call has ended, and returns the samples. */
     List<CallSample> finish() throws InterruptedException {
-        stopped = true;
-        thread.join();
+        pacer.stop();
         Thread.sleep(DEADLINE.plusMillis(200).toMillis()); // every call is over by its deadline
         return new ArrayList<>(samples);
     }
@@ -198,6 +189,6 @@ final class OpenLoopLoadGenerator implements AutoCloseable {
 
     @Override
     public void close() {
-        stopped = true;
+        pacer.close();
     }
 }

@@ -14,7 +14,7 @@ import io.lockstep.bench.load.BoundedCallBatch;
 import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadFailedException;
-import io.lockstep.bench.load.Pacer;
+import io.lockstep.harness.process.Pacer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

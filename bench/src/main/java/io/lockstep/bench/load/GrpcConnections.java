@@ -132,6 +132,10 @@ public final class GrpcConnections extends LoadClient {
         return channels.get(Math.floorMod(turn, channels.size()));
     }
 
+    public List<Channel> channels() {
+        return List.copyOf(channels);
+    }
+
     @Override
     int connections() {
         return channels.size();

@@ -1,5 +1,6 @@
 package io.lockstep.bench.load;
 
+import io.lockstep.harness.process.Pacer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;

@@ -5,7 +5,7 @@ import static io.lockstep.bench.compare.NumberFormatting.figure;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.Pacer;
+import io.lockstep.harness.process.Pacer;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.List;

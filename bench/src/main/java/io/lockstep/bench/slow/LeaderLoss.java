@@ -2,7 +2,6 @@ package io.lockstep.bench.slow;
 
 import io.lockstep.bench.compare.MinMedianMax;
 import io.lockstep.bench.crowd.CrowdCluster;
-import io.lockstep.bench.failover.CheckedLoad;
 import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.harness.cluster.LoopbackCluster;
@@ -25,14 +24,14 @@ final class LeaderLoss {
     static Outcome kill(CrowdCluster cluster, int rounds, Consumer<String> progress)
             throws IOException, InterruptedException {
         LoopbackCluster members = cluster.members();
-        List<CheckedLoad.Result> results = new ArrayList<>();
+        List<ClientImpact> results = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
             int leader = cluster.leader();
             List<String> survivors = new ArrayList<>(members.endpoints());
             survivors.remove(leader);
             try (GrpcConnections connections = cluster.connect(survivors)) {
-                CheckedLoad.during(connections.channel(0), () -> {}); // warms the restarted member up
-                results.add(CheckedLoad.during(connections.channel(0), () -> members.kill(leader)));
+                ClientImpact.of(connections.channel(0), () -> {}); // warms the restarted member up
+                results.add(ClientImpact.of(connections.channel(0), () -> members.kill(leader)));
             }
             progress.accept(results.get(round).text());
             members.restart(leader);
@@ -44,11 +43,11 @@ final class LeaderLoss {
     /** The load calls the leader and the follower that {@link SlowCluster#follower} does not name. */
     static Outcome breakLinks(SlowCluster cluster, int rounds, LoadGenerator.Work fault)
             throws IOException, InterruptedException {
-        List<CheckedLoad.Result> results = new ArrayList<>();
+        List<ClientImpact> results = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
             List<String> spared = cluster.endpoints(SlowCluster.others(cluster.follower()));
             try (GrpcConnections connections = GrpcConnections.toMembersThatAreUp(spared, null)) {
-                results.add(CheckedLoad.during(connections.channel(0), () -> {
+                results.add(ClientImpact.of(connections.channel(0), () -> {
                     fault.run();
                     TimeUnit.SECONDS.sleep(LINK_FAULT_SECONDS);
                     cluster.heal();
@@ -59,18 +58,18 @@ final class LeaderLoss {
     }
 
     /** A wrong answer misses every requirement. The outcome's value is the median pause. */
-    static Outcome sum(boolean met, List<CheckedLoad.Result> results) {
-        MinMedianMax pauses = MinMedianMax.of(
-                results.stream().map(CheckedLoad.Result::pauseMillis).toList());
-        long wrong = results.stream().mapToLong(CheckedLoad.Result::wrong).sum();
+    static Outcome sum(boolean met, List<ClientImpact> results) {
+        MinMedianMax pauses =
+                MinMedianMax.of(results.stream().map(ClientImpact::pauseMillis).toList());
+        long wrong = results.stream().mapToLong(each -> each.calls().wrong()).sum();
         return Outcome.of(
                         met && wrong == 0,
                         "median pause %,.0f ms, longest %,.0f; %,d failed, %d wrong, %d new terms",
                         pauses.median(),
                         pauses.greatest(),
-                        results.stream().mapToLong(CheckedLoad.Result::failed).sum(),
+                        results.stream().mapToLong(ClientImpact::failed).sum(),
                         wrong,
-                        results.stream().mapToLong(CheckedLoad.Result::terms).sum())
+                        results.stream().mapToLong(ClientImpact::terms).sum())
                 .withValue(pauses.median());
     }
 }

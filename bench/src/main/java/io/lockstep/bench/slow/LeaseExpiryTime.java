@@ -1,11 +1,10 @@
 package io.lockstep.bench.slow;
 
 import io.grpc.StatusRuntimeException;
-import io.lockstep.bench.failover.AbandonedLease;
-import io.lockstep.bench.failover.SteadyWriter;
 import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadFailedException;
-import io.lockstep.bench.load.Pacer;
+import io.lockstep.harness.cluster.ProbeLoad;
+import io.lockstep.harness.process.Pacer;
 import io.lockstep.harness.process.Wait;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +42,7 @@ final class LeaseExpiryTime {
 
     static Outcome measure(SlowCluster cluster) {
         try (GrpcConnections members = cluster.connect(SlowCluster.ALL, 1);
-                SteadyWriter writer = new SteadyWriter(members, SlowCluster.ALL.size())) {
+                ProbeLoad writer = ProbeLoad.start(members.channels(), ProbeLoad.Spec.STEADY_PUTS)) {
             List<WatchedLease> leases = TTL_SECONDS.stream()
                     .map(ttl -> new WatchedLease(members, writer, ttl))
                     .toList();
@@ -89,14 +88,14 @@ final class LeaseExpiryTime {
 
     private static final class WatchedLease {
         private final GrpcConnections members;
-        private final SteadyWriter writer;
+        private final ProbeLoad writer;
         private final long beginNanos = System.nanoTime();
         private final long earlierOutageNanos;
         private final AbandonedLease lease;
         /** Written by the poller, read by the command's thread. */
         private volatile Life life;
 
-        WatchedLease(GrpcConnections members, SteadyWriter writer, int ttlSeconds) {
+        WatchedLease(GrpcConnections members, ProbeLoad writer, int ttlSeconds) {
             this.members = members;
             this.writer = writer;
             this.earlierOutageNanos = writer.outageNanos(beginNanos);

@@ -27,7 +27,7 @@ final class OverloadRecovery {
     private static final int LEASES = 9;
     private static final int TTL_SECONDS = 10;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
-    private static final ProbeLoad.Spec LIGHT = new ProbeLoad.Spec(100, Duration.ofSeconds(1), true);
+    private static final ProbeLoad.Spec LIGHT = new ProbeLoad.Spec(ProbeLoad.Calls.ONE_KEY, 10, Duration.ofSeconds(1));
     /** The cluster is back when no call of the light load has failed for this long. */
     private static final Duration STABLE = Duration.ofSeconds(5);
 
@@ -48,10 +48,8 @@ final class OverloadRecovery {
             cluster.limitCpu(SlowCluster.ALL, size.millicores());
             LoadResult capacity = cluster.run(SlowCluster.ALL, Loads.FULL_MIX.lasting(size.seconds()));
             String rates = overload(clients, capacity, 3 * size.seconds());
-            ProbeLoad.Result light = ProbeLoad.runUntil(
-                    cluster.channels(),
-                    LIGHT,
-                    soFar -> isBack(soFar) || soFar.elapsed().compareTo(RECOVERY_TIMEOUT) > 0);
+            ProbeLoad.Result light =
+                    ProbeLoad.runUntil(cluster.channels(), LIGHT, RECOVERY_TIMEOUT, OverloadRecovery::isBack);
             cluster.endCpuLimits();
             return judge(rates, light, leases.countEnded(), cluster.term() - term);
         }

@@ -13,7 +13,6 @@ import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.bench.compare.SystemUnderTest;
 import io.lockstep.bench.crowd.CrowdCluster;
-import io.lockstep.bench.failover.CheckedLoad;
 import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadGenerator;
@@ -35,7 +34,7 @@ final class RoutineOperations {
     private final CrowdCluster cluster;
     private final LoopbackCluster members;
     private final Consumer<String> progress;
-    private final List<CheckedLoad.Result> results = new ArrayList<>();
+    private final List<ClientImpact> results = new ArrayList<>();
 
     RoutineOperations(CrowdCluster cluster, Consumer<String> progress) {
         this.cluster = cluster;
@@ -78,8 +77,7 @@ final class RoutineOperations {
         step("restart", this::restartAll);
         changeMembers(follower());
         return LeaderLoss.sum(true, results)
-                .withValue(
-                        results.stream().mapToDouble(CheckedLoad.Result::failed).sum());
+                .withValue(results.stream().mapToDouble(ClientImpact::failed).sum());
     }
 
     private void changeMembers(int member) throws IOException, InterruptedException {
@@ -106,7 +104,7 @@ final class RoutineOperations {
     /** Each step has a new client, because gRPC's backoff would keep an old one away from a member that was down. */
     private void step(String name, LoadGenerator.Work work) throws IOException, InterruptedException {
         try (GrpcConnections client = cluster.connect(members.endpoints())) {
-            CheckedLoad.Result result = CheckedLoad.during(client.channel(0), work);
+            ClientImpact result = ClientImpact.of(client.channel(0), work);
             results.add(result);
             progress.accept(name + ": " + result.text());
         }

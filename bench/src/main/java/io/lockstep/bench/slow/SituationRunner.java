@@ -3,7 +3,6 @@ package io.lockstep.bench.slow;
 import io.lockstep.bench.compare.SystemUnderTest;
 import io.lockstep.bench.crowd.CrowdCluster;
 import io.lockstep.bench.crowd.CrowdFailover;
-import io.lockstep.bench.failover.CheckedLoad;
 import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.harness.cluster.Cluster;
@@ -88,7 +87,7 @@ public final class SituationRunner implements AutoCloseable {
                 : CrowdCluster.plain(first, size.members(), folder)) {
             try {
                 try (GrpcConnections warmUp = own.connect(own.members().endpoints())) {
-                    CheckedLoad.during(warmUp.channel(0), () -> TimeUnit.SECONDS.sleep(size.seconds()));
+                    ClientImpact.of(warmUp.channel(0), () -> TimeUnit.SECONDS.sleep(size.seconds()));
                 }
                 return situation == Situation.KILL
                         ? LeaderLoss.kill(own, size.rounds(), progress)

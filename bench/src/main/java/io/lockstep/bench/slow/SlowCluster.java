@@ -267,7 +267,7 @@ final class SlowCluster implements AutoCloseable {
 
     /** Returns one connection to each member, in their order. */
     List<Channel> channels() {
-        return ALL.stream().map(node -> members.channel(node - 1)).toList();
+        return members.channels();
     }
 
     GrpcConnections connect(List<Integer> nodes, int clients) {

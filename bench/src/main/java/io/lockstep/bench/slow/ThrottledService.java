@@ -15,7 +15,7 @@ final class ThrottledService {
     static final String REQUIREMENT = "at most " + MAX_FAILED + " failed calls and " + MAX_TERMS + " terms";
     static final PerformanceAim AIM = PerformanceAim.atMost(1, "s for a call");
 
-    private static final ProbeLoad.Spec LOAD = new ProbeLoad.Spec(20, Duration.ofSeconds(5), true);
+    private static final ProbeLoad.Spec LOAD = new ProbeLoad.Spec(ProbeLoad.Calls.ONE_KEY, 50, Duration.ofSeconds(5));
 
     private ThrottledService() {}
 

@@ -83,7 +83,14 @@ class VerdictsTest {
 
     private static ProbeLoad.Result calls(long failed, int lastFailureSeconds, int seconds) {
         return new ProbeLoad.Result(
-                6_000, failed, Duration.ZERO, Duration.ofSeconds(lastFailureSeconds), Duration.ofSeconds(seconds));
+                6_000,
+                failed,
+                "",
+                0,
+                Duration.ZERO,
+                Duration.ZERO,
+                Duration.ofSeconds(lastFailureSeconds),
+                Duration.ofSeconds(seconds));
     }
 
     @Test

@@ -35,7 +35,9 @@ import java.util.stream.Stream;
  */
 final class ProgressMeter implements Fault {
     private static final long RENEW_PAUSE_MILLIS = 500;
-    private static final ProbeLoad.Spec PROBES = new ProbeLoad.Spec(50, Duration.ofSeconds(5), false);
+    private static final long POLL_MILLIS = 50;
+    private static final ProbeLoad.Spec PROBES =
+            new ProbeLoad.Spec(ProbeLoad.Calls.WITHOUT_EFFECT, 20, Duration.ofSeconds(5));
 
     private final Cluster cluster;
     private final FaultKind kind;
@@ -149,7 +151,7 @@ final class ProgressMeter implements Fault {
         running.forEach(ManagedChannel::resetConnectBackoff);
         Wait.until(
                 PROBES.timeout(),
-                PROBES.periodMillis(),
+                POLL_MILLIS,
                 () -> running.stream().allMatch(channel -> channel.getState(true) == ConnectivityState.READY));
         return running;
     }

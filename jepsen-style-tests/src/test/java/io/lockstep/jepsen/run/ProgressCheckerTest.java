@@ -60,7 +60,8 @@ final class ProgressCheckerTest {
     @ParameterizedTest
     @CsvSource({"3, 100, VALID", "4, 0, INVALID", "0, 101, INVALID"})
     void cpuLimit_withManyTermsOrFailedCalls_isInvalid(long terms, long failed, Verdict expected) {
-        ProbeLoad.Result probes = new ProbeLoad.Result(2_000, failed, Duration.ZERO, Duration.ZERO, Duration.ZERO);
+        ProbeLoad.Result probes =
+                new ProbeLoad.Result(2_000, failed, "", 0, Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ZERO);
 
         assertThat(check(new FaultProgress(FaultKind.CPU_ALL, 0, terms, List.of(KEPT), EVEN, probes))
                         .verdict())

@@ -1,4 +1,4 @@
-package io.lockstep.bench.load;
+package io.lockstep.harness.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.lockstep.bench.load;
+package io.lockstep.harness.process;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -31,15 +31,20 @@ public final class Pacer implements AutoCloseable {
         long beginNanos = System.nanoTime();
         for (long number = 0; number < count; number++) {
             long dueNanos = beginNanos + (long) (number * 1e9 / perSecond);
-            do {
-                // Java 17 rounds a sleep to milliseconds, which is too coarse here.
-                LockSupport.parkNanos(dueNanos - System.nanoTime());
-                if (Thread.interrupted()) {
-                    throw new InterruptedException();
-                }
-            } while (System.nanoTime() - dueNanos < 0);
+            sleepUntil(dueNanos);
             tick.run(number, dueNanos);
         }
+    }
+
+    /** Returns as soon as {@link System#nanoTime} has reached this value. */
+    public static void sleepUntil(long dueNanos) throws InterruptedException {
+        do {
+            // Java 17 rounds a sleep to milliseconds, which is too coarse here.
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+        } while (System.nanoTime() - dueNanos < 0);
     }
 
     private void paceUntilEnd(int perSecond, Tick tick) {

@@ -1,4 +1,4 @@
-package io.lockstep.bench.failover;
+package io.lockstep.bench.slow;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
@@ -8,21 +8,17 @@ import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
-import io.lockstep.bench.load.LoadFailedException;
 import java.util.concurrent.TimeUnit;
 
 /** A key with a lease that nobody keeps alive, like the lock of a client that has died. */
-public final class AbandonedLease {
+final class AbandonedLease {
     private static final long CALL_SECONDS = 30;
-    private static final long POLL_MILLIS = 20;
 
-    private final Channel member;
     private final ByteString key;
     private final long revision;
 
     /** Grants the lease and attaches the key. */
-    public AbandonedLease(Channel member, long ttlSeconds) {
-        this.member = member;
+    AbandonedLease(Channel member, long ttlSeconds) {
         long id = LeaseGrpc.newBlockingStub(member)
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build())
@@ -34,23 +30,8 @@ public final class AbandonedLease {
                 .getRevision();
     }
 
-    /**
-     * Waits until the member has deleted the key.
-     *
-     * @throws LoadFailedException if the key still exists after the timeout
-     */
-    public void awaitEnd(long timeoutSeconds) throws InterruptedException {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
-        while (!hasEndedAt(member)) {
-            if (System.nanoTime() - endNanos > 0) {
-                throw new LoadFailedException("a lease did not expire within " + timeoutSeconds + " s");
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
-    }
-
     /** Returns whether this member has deleted the key. It needs no leader for that answer. */
-    public boolean hasEndedAt(Channel anyMember) {
+    boolean hasEndedAt(Channel anyMember) {
         RangeResponse stale = kv(anyMember)
                 .range(RangeRequest.newBuilder()
                         .setKey(key)
