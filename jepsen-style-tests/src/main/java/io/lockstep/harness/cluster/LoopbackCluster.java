@@ -2,7 +2,6 @@ package io.lockstep.harness.cluster;
 
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
-import io.lockstep.harness.network.BandwidthLimitedLinks;
 import io.lockstep.harness.process.ProcessUsage;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.harness.process.Wait;
@@ -22,12 +21,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster for measurements. Unlike those of {@link Cluster}, its members talk directly over loopback, keep their data
- * on a disk that the caller chooses, and may be any kind of server. They are numbered from 0, like {@link #endpoints}.
- * Closing the cluster kills the processes and removes their data.
+ * on a disk that the caller chooses, and may be any kind of server. It needs neither Linux nor other programs. The members
+ * are numbered from 0, like {@link #endpoints}. Closing the cluster kills the processes and removes their data.
  */
 public final class LoopbackCluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(3);
@@ -47,7 +45,6 @@ public final class LoopbackCluster implements AutoCloseable {
 
     private final Servers system;
     private final Path folder;
-    private final @Nullable BandwidthLimitedLinks links;
     /** The current process of each member. The caller's thread writes this list; the shutdown hook also reads it. */
     private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
 
@@ -78,28 +75,19 @@ public final class LoopbackCluster implements AutoCloseable {
         }
     }
 
-    private LoopbackCluster(Servers system, Path folder, @Nullable BandwidthLimitedLinks links) {
+    private LoopbackCluster(Servers system, Path folder) {
         this.system = system;
         this.folder = folder;
-        this.links = links;
         Runtime.getRuntime().addShutdownHook(killAtExit);
     }
 
     /** Starts a cluster in a new folder below {@code parent}, and waits until every member answers. */
     public static LoopbackCluster start(Servers system, Path parent) throws IOException, InterruptedException {
-        return start(system, parent, 0);
-    }
-
-    /** @param linkBytesPerSecond the bandwidth of each member's link to the others, in each direction; 0: no limit */
-    public static LoopbackCluster start(Servers system, Path parent, long linkBytesPerSecond)
-            throws IOException, InterruptedException {
         Failure last = new Failure(system.label() + " was not started");
         for (int attempt = 0; attempt < START_ATTEMPTS; attempt++) {
             Files.createDirectories(parent);
             LoopbackCluster cluster = new LoopbackCluster(
-                    system,
-                    Files.createTempDirectory(parent, system.label().replace(' ', '-') + "-"),
-                    linkBytesPerSecond == 0 ? null : new BandwidthLimitedLinks(linkBytesPerSecond));
+                    system, Files.createTempDirectory(parent, system.label().replace(' ', '-') + "-"));
             try {
                 cluster.launch();
                 cluster.awaitReady();
@@ -121,9 +109,8 @@ public final class LoopbackCluster implements AutoCloseable {
                 Stream.generate(TestPortAllocator::take).limit(2L * members).toList();
         for (int i = 0; i < members; i++) {
             int peerPort = ports.get(members + i);
-            int reachedAt = links == null ? peerPort : links.relayTo(peerPort);
             addresses.add(new ServerKind.Address(
-                    "n" + (i + 1), "127.0.0.1", ports.get(i), peerPort, "127.0.0.1:" + reachedAt));
+                    "n" + (i + 1), "127.0.0.1", ports.get(i), peerPort, "127.0.0.1:" + peerPort));
         }
         for (ServerKind.Address address : addresses) {
             Path data = folder.resolve(address.name());
@@ -296,9 +283,6 @@ public final class LoopbackCluster implements AutoCloseable {
     /** Also runs after Ctrl-C, because a benchmark's data may take tens of gigabytes. */
     private synchronized void killAndRemove() {
         servers.forEach(ServerProcess::kill);
-        if (links != null) {
-            links.close();
-        }
         try {
             DurableFiles.delete(folder);
         } catch (IOException e) {
