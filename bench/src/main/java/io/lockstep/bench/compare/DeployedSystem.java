@@ -6,7 +6,6 @@ import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.client.ClientTls;
-import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.CpuLimitInjector;
 import io.lockstep.harness.server.ServerKind;
 import io.lockstep.proto.failure.ExceptionMessages;
@@ -75,12 +74,5 @@ public record DeployedSystem(
     @Override
     public Optional<ClientTls> clientTls() {
         return Optional.ofNullable(tls).map(MutualTls::clientFiles);
-    }
-
-    @Override
-    public int leaderOf(LoopbackCluster cluster) {
-        try (GrpcConnections members = connect(LoadSpec.Target.of(cluster.endpoints(), 1))) {
-            return members.awaitLeader();
-        }
     }
 }

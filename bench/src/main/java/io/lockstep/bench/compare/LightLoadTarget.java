@@ -63,7 +63,7 @@ final class LightLoadTarget implements AutoCloseable {
         return (double) cluster.usage().residentMiB() / cluster.endpoints().size();
     }
 
-    void requireSameLeader() throws InterruptedException {
+    void requireSameLeader() {
         if (system.leaderOf(cluster) != leader) {
             throw new LoadFailedException("a leader has changed, so the roles are mixed: repeat the run");
         }

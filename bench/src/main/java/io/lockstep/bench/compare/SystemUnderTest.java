@@ -64,8 +64,10 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
     }
 
     /** Returns the number of the leader, from 0. */
-    default int leaderOf(LoopbackCluster cluster) throws InterruptedException {
-        return cluster.leader();
+    default int leaderOf(LoopbackCluster cluster) {
+        try (GrpcConnections members = connect(LoadSpec.Target.of(cluster.endpoints(), 1))) {
+            return members.awaitLeader();
+        }
     }
 
     default boolean hasJitCompiler() {

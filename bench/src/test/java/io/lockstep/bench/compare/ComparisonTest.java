@@ -92,10 +92,9 @@ class ComparisonTest {
 
     @Test
     void leader_asTheLoadsConnectionsFindIt_isThatOfTheHarness() throws Exception {
-        try (LoopbackCluster cluster = LoopbackCluster.start(SystemUnderTest.named("lockstep", JAVA_OPTIONS), folder)) {
-            SystemUnderTest deployed = new DeployedSystem(SystemUnderTest.named("lockstep", JAVA_OPTIONS), null, 0);
-
-            assertThat(deployed.leaderOf(cluster)).isEqualTo(cluster.leader());
+        SystemUnderTest system = SystemUnderTest.named("lockstep", JAVA_OPTIONS);
+        try (LoopbackCluster cluster = LoopbackCluster.start(system, folder)) {
+            assertThat(system.leaderOf(cluster)).isEqualTo(cluster.leader());
         }
     }
 
