@@ -553,9 +553,7 @@ public enum FaultKind {
     public static List<FaultKind> parse(String names) {
         List<FaultKind> kinds = new ArrayList<>();
         for (String name : names.split(",")) {
-            // Scripts of release 0.3.0 may name cluster-forced. The checkers can't follow the history of a forced
-            // cluster.
-            String wanted = name.strip().equals("cluster-forced") ? CLUSTER_RESTORED.label() : name.strip();
+            String wanted = name.strip();
             List<FaultKind> found = Arrays.stream(values())
                     .filter(kind -> kind.isMeantBy(wanted))
                     .toList();

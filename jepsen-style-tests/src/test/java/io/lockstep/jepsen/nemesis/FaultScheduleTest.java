@@ -143,7 +143,6 @@ final class FaultScheduleTest {
     @Test
     void faults_byGroupAndName_areParsed() {
         assertThat(FaultKind.parse("none")).isEmpty();
-        assertThat(FaultKind.parse("cluster-forced")).containsExactly(FaultKind.CLUSTER_RESTORED);
         assertThat(FaultKind.parse("power, kill-leader,power-one"))
                 .containsExactly(
                         FaultKind.POWER_ONE, FaultKind.POWER_MINORITY, FaultKind.POWER_ALL, FaultKind.KILL_LEADER);
