@@ -44,31 +44,18 @@ final class BareMajorityFault implements Fault {
 
     /** Pauses the member again and again, each time after the cluster has recovered. */
     static Fault pauses(Cluster cluster, List<Integer> nodes) {
-        return new Fault() {
-            @Override
-            public ProblemList begin() {
-                return ProblemList.NONE;
+        return Fault.sustained(millis -> {
+            long endNanos = System.nanoTime() + millis * 1_000_000;
+            ProblemList problems = ProblemList.NONE;
+            while (problems.isEmpty() && System.nanoTime() - endNanos < 0) {
+                Wait.millis(RUNNING_MILLIS);
+                problems = cluster.pause(nodes);
+                Wait.millis(PAUSED_MILLIS);
+                problems = problems.and(cluster.resume(nodes));
+                cluster.health().awaitAnyWrite(Nemesis.RECOVERY);
             }
-
-            @Override
-            public ProblemList sustain(long millis) {
-                long endNanos = System.nanoTime() + millis * 1_000_000;
-                ProblemList problems = ProblemList.NONE;
-                while (problems.isEmpty() && System.nanoTime() - endNanos < 0) {
-                    Wait.millis(RUNNING_MILLIS);
-                    problems = cluster.pause(nodes);
-                    Wait.millis(PAUSED_MILLIS);
-                    problems = problems.and(cluster.resume(nodes));
-                    cluster.health().awaitAnyWrite(Nemesis.RECOVERY);
-                }
-                return problems;
-            }
-
-            @Override
-            public ProblemList end() {
-                return ProblemList.NONE;
-            }
-        };
+            return problems;
+        });
     }
 
     @Override

@@ -79,4 +79,29 @@ interface Fault {
             }
         };
     }
+
+    /** The work of a fault that repairs each of its effects by itself. */
+    interface Disturbance {
+        ProblemList run(long millis) throws IOException;
+    }
+
+    /** Returns a fault that does all its work in {@link #sustain}. */
+    static Fault sustained(Disturbance disturbance) {
+        return new Fault() {
+            @Override
+            public ProblemList begin() {
+                return ProblemList.NONE;
+            }
+
+            @Override
+            public ProblemList sustain(long millis) throws IOException {
+                return disturbance.run(millis);
+            }
+
+            @Override
+            public ProblemList end() {
+                return ProblemList.NONE;
+            }
+        };
+    }
 }

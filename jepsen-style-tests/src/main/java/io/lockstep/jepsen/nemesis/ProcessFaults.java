@@ -24,48 +24,20 @@ final class ProcessFaults {
 
     /** Processes stop themselves at chosen points inside a read, and continue some time later. */
     static Fault stops(Cluster cluster, List<Integer> nodes, int pick) {
-        return new Fault() {
-            @Override
-            public ProblemList begin() {
-                return ProblemList.NONE;
-            }
-
-            @Override
-            public ProblemList sustain(long millis) {
-                return cluster.stopAtSteps(millis, pick);
-            }
-
-            @Override
-            public ProblemList end() {
-                return ProblemList.NONE;
-            }
-        };
+        return Fault.sustained(millis -> cluster.stopAtSteps(millis, pick));
     }
 
     /** A rolling restart, as when an operator installs a new version. */
     static Fault restart(Cluster cluster, List<Integer> nodes) {
-        return new Fault() {
-            @Override
-            public ProblemList begin() {
-                return ProblemList.NONE;
+        return Fault.sustained(millis -> {
+            ProblemList problems = ProblemList.NONE;
+            for (int node : nodes) {
+                problems = problems.and(cluster.stop(List.of(node)))
+                        .and(cluster.start(List.of(node)))
+                        .and(cluster.health().awaitReady(Nemesis.RECOVERY));
             }
-
-            @Override
-            public ProblemList sustain(long millis) throws IOException {
-                ProblemList problems = ProblemList.NONE;
-                for (int node : nodes) {
-                    problems = problems.and(cluster.stop(List.of(node)))
-                            .and(cluster.start(List.of(node)))
-                            .and(cluster.health().awaitReady(Nemesis.RECOVERY));
-                }
-                return problems;
-            }
-
-            @Override
-            public ProblemList end() {
-                return ProblemList.NONE;
-            }
-        };
+            return problems;
+        });
     }
 
     /** Crashes the process at an exact point, just before or after an fsync or a rename. */
