@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
             FailoverCommand.class,
             StandbyCommand.class,
             SharedPrefixCommand.class,
-            ProfileCommand.class,
             MicroCommand.class,
             NullServerCommand.class
         })
@@ -32,7 +31,7 @@ public final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 command.commandLine(),
-                "name a benchmark: load, compare, large, failover, standby, sharing, profile, micro or null-server");
+                "name a benchmark: load, compare, large, failover, standby, sharing, micro or null-server");
     }
 
     /** Runs the benchmarks without the rest of {@code kv}. The null server's process starts here. */

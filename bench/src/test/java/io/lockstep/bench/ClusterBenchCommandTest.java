@@ -2,10 +2,8 @@ package io.lockstep.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,24 +58,9 @@ class ClusterBenchCommandTest {
     }
 
     @Test
-    void profile_ofPuts_findsTheLogAndDrawsIt() throws IOException {
-        Path page = folder.resolve("puts.html");
-        int exit = execute("profile --clients 4 --seconds 2 --warmup 1 --keys 100 --html " + page);
-
-        assertThat(exit).as(out + err.toString()).isZero();
-        assertThat(out.toString())
-                .containsPattern("put, 4 clients: [1-9][\\d,]* a second, \\d+\\.\\d\\d ms of CPU time each")
-                .containsPattern("writing files and synchronising them +\\d+\\.\\d\\d +[1-9]\\d* %");
-        assertThat(Files.readString(page)).contains("put, 4 clients", "JRaft-FSMCaller");
-    }
-
-    @Test
     void clusterCommand_withAWrongOption_isAUsageErrorAndStartsNothing() {
-        assertThat(execute("profile --mix java-put")).isEqualTo(CommandLine.ExitCode.USAGE);
-        assertThat(err.toString()).startsWith("the load java-put runs only in \"kv bench compare\"");
         assertThat(execute("failover --rounds 0")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(execute("standby --rate 0")).isEqualTo(CommandLine.ExitCode.USAGE);
-        assertThat(execute("profile --system null")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(folder).isEmptyDirectory();
     }
 

@@ -93,6 +93,7 @@ class LoadCommandTest {
             load --endpoints https://a:1,http://b:1 | http://b:1 must begin with https://
             load --cert FOLDER/a                    | --cert and --key belong together
             load --cacert FOLDER/a                  | does not exist
+            load --mix java-put                     | runs only in
             compare --peer null --tls               | can't measure null
             load --json FOLDER                      | is a folder
             compare --peer null --html FOLDER/a/b   | create the folder

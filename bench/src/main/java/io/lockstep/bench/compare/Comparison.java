@@ -33,7 +33,7 @@ public final class Comparison {
     /**
      * The least number of clients in a warm-up. A single client makes too few calls for the JVM to compile the code.
      */
-    public static final int WARM_UP_CLIENTS = 64;
+    static final int WARM_UP_CLIENTS = 64;
 
     private final List<LoadSpec> loads;
     private final int firstWarmUpSeconds;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.lockstep.bench.profile;
-
-import org.jspecify.annotations.NullMarked;
