@@ -206,11 +206,6 @@ public final class NodeFlags {
         return flags.given(Settings.LOG_FORMAT);
     }
 
-    /** Parses {@code NAME=URL,NAME=URL}, the format of {@code --initial-cluster}. */
-    public static Map<String, HostPort> members(String text) {
-        return Settings.INITIAL_CLUSTER.parse(text);
-    }
-
     /**
      * Returns etcd's default data directory. Fails if that directory is missing while the default directory of
      * {@code kv node} holds data, as after a restore. Otherwise an empty member would start next to the restored data.

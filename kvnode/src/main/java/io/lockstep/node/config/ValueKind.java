@@ -167,10 +167,6 @@ record ValueKind<T>(
         return TRUE.contains(word);
     }
 
-    static boolean isTrue(String text) {
-        return TRUE.contains(text.strip());
-    }
-
     /** Whether a flag of this kind needs no value. */
     boolean isSwitch() {
         return label.equals(SWITCH);
