@@ -1,7 +1,6 @@
 package io.lockstep.node.base.admission;
 
 import java.util.ArrayDeque;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -129,15 +128,6 @@ public final class Budget {
 
     public synchronized int waiting() {
         return queue.waiting();
-    }
-
-    public synchronized long heldBy(ClientId client) {
-        return queue.heldBy(client);
-    }
-
-    /** Returns the connection that holds most, of the user that holds most. Takes time in proportion to their number. */
-    public synchronized Optional<ClientId> largestHolder() {
-        return queue.largestHolder();
     }
 
     void onTick() {

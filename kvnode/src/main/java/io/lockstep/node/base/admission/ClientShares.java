@@ -1,10 +1,8 @@
 package io.lockstep.node.base.admission;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 
 /**
@@ -122,7 +120,7 @@ final class ClientShares {
                 : heldBy(client) / CONNECTION_HEADROOM + (client.user().isEmpty() ? 0 : user.held / USER_HEADROOM);
     }
 
-    long heldBy(ClientId client) {
+    private long heldBy(ClientId client) {
         User user = users.get(client.user());
         Connection connection = user == null ? null : user.connections.get(client.connection());
         return connection == null ? 0 : connection.held;
@@ -147,16 +145,7 @@ final class ClientShares {
         return waitingUsers.byBacklog.last().waiting.byBacklog.last().claims.last();
     }
 
-    Optional<ClientId> largestHolder() {
-        if (users.isEmpty()) {
-            return Optional.empty();
-        }
-        Map.Entry<String, User> user = largest(users);
-        return Optional.of(
-                new ClientId(user.getKey(), largest(user.getValue().connections).getKey()));
-    }
-
-    private static <K, S extends Share> Map.Entry<K, S> largest(Map<K, S> shares) {
-        return Collections.max(shares.entrySet(), Comparator.comparingLong(entry -> entry.getValue().held));
+    boolean isEmpty() {
+        return users.isEmpty();
     }
 }

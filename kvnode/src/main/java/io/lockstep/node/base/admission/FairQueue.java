@@ -1,7 +1,6 @@
 package io.lockstep.node.base.admission;
 
 import io.lockstep.node.base.admission.Claim.State;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -184,11 +183,7 @@ final class FairQueue {
         return waiting.size();
     }
 
-    long heldBy(ClientId client) {
-        return shares.heldBy(client);
-    }
-
-    Optional<ClientId> largestHolder() {
-        return shares.largestHolder();
+    boolean remembersClients() {
+        return !shares.isEmpty();
     }
 }

@@ -107,7 +107,7 @@ class FairQueueSimulationTest {
         while (!open.isEmpty()) {
             step();
         }
-        assertThat(queue.largestHolder()).as("no client is remembered").isEmpty();
+        assertThat(queue.remembersClients()).isFalse();
     }
 
     @ParameterizedTest
@@ -187,12 +187,11 @@ class FairQueueSimulationTest {
     }
 
     @Test
-    void client_thatNeverReleases_leavesSpaceAndIsNamed() {
+    void client_thatNeverReleases_leavesSpace() {
         for (int i = 0; i < 2 * CAPACITY; i++) {
             call(GREEDY, 1, NO_DEADLINE, NO_DEADLINE);
         }
         assertThat(call(MODEST, 4, 1, 10).state).isEqualTo(State.HELD);
-        assertThat(queue.largestHolder()).contains(GREEDY);
     }
 
     @Test
