@@ -173,14 +173,14 @@ class ImportRulesTest {
                 .allSatisfy(name -> assertThat(diagram).contains(">" + name + "<"));
     }
 
-    /** JRaft takes the options of its log as RocksDB's own types: one class of raft hands them through. */
+    /** The one exception reads the Raft logs that old releases have stored. */
     @Test
     void rocksDb_isUsedByStorageAlone() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage(BASE + ".state.storage..")
                 .and()
-                .doNotHaveFullyQualifiedName(BASE + ".raft.log.RocksLogOptionsInstaller")
+                .resideOutsideOfPackage(BASE + ".raft.conversion")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.rocksdb..")

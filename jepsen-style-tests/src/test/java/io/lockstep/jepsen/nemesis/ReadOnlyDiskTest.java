@@ -3,7 +3,6 @@ package io.lockstep.jepsen.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import com.alipay.sofa.jraft.option.RaftOptions;
 import io.lockstep.harness.cluster.MachineCapability;
 import io.lockstep.harness.disk.LoopDeviceDisk;
 import io.lockstep.harness.process.RunResources;
@@ -27,8 +26,7 @@ final class ReadOnlyDiskTest {
             LoopDeviceDisk disk = new LoopDeviceDisk(run.path(), "n1");
             disk.create();
             Path folder = Files.createDirectories(disk.dataFolder().resolve("log"));
-            GuardedLogStorage log =
-                    GuardedLogStorage.open(folder, "g", new RaftOptions(), () -> 0, 0, RaftMetrics.NONE, what -> {});
+            GuardedLogStorage log = GuardedLogStorage.open(folder, () -> 0, 0, RaftMetrics.NONE, what -> {});
             assertThat(disk.makeReadOnly().messages()).isEmpty();
 
             assertThatCode(log::shutdown).doesNotThrowAnyException();

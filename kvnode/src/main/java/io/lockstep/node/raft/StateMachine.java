@@ -50,20 +50,13 @@ public interface StateMachine {
         return false;
     }
 
-    /** How much disk space may be used before this member refuses writes. Any thread may call this. */
-    default long spareDiskBytes() {
-        return Long.MAX_VALUE;
-    }
-
     /** Whether a flush and a checkpoint fit on the disk. Any thread may call this. */
     default boolean hasSpaceForSnapshot() {
         return true;
     }
 
-    /** Whether this member's data has become unreadable for releases before 0.4.0. Any thread may call this. */
-    default boolean excludesOldReleases() {
-        return false;
-    }
+    /** Durably makes the releases that can't read a log in segments refuse this member's data. Starting thread only. */
+    default void excludeOldReleases() {}
 
     /** Counts the starts and ends of background flushes, so it is odd during a flush. Any thread may call this. */
     default long flushCounter() {

@@ -43,14 +43,6 @@ public interface MemberMaintenance {
         return "";
     }
 
-    /**
-     * Returns a note while the log is being converted to another format, or an empty string. It is printed after the
-     * member's name.
-     */
-    default String logNote() {
-        return "";
-    }
-
     /** Returns a status with only the fields about the archive. */
     default StatusResponse archiveStatus() {
         return StatusResponse.getDefaultInstance();

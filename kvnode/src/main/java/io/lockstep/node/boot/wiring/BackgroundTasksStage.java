@@ -4,7 +4,6 @@ import io.lockstep.node.boot.metrics.MemberLagMetrics;
 import io.lockstep.node.boot.metrics.ShareMetrics;
 import io.lockstep.node.boot.metrics.SlowPartMetrics;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.raft.group.BackgroundLogMigrator;
 import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.serve.members.LeadershipTransfers;
 import io.lockstep.node.serve.members.MembershipReconciler;
@@ -39,14 +38,12 @@ final class BackgroundTasksStage {
                 storage.state::freeze,
                 Optional.of(ComponentConfigs.etcdVersion(config))
                         .filter(version -> config.ports().etcdSnapshots())));
-        BackgroundLogMigrator migrator = parts.opened(new BackgroundLogMigrator(replication.group));
         maintenance = new MaintenanceAdapter(
                 maintenanceTasks.defragmenter,
                 transfers,
                 backups,
                 context.logLevel(),
                 clocks,
-                migrator,
                 ArchiverFactory.start(context, storage, replication));
         storage.heaps = maintenanceTasks.heaps::heaps;
         members = new MembershipAdapter(storage, replication, config, maintenanceTasks.heaps);
@@ -74,7 +71,6 @@ final class BackgroundTasksStage {
                 nowNanos -> corruptionCheck.onTick(storage.clock.nanoTime()),
                 nowNanos -> clocks.onTick(storage.clock.nanoTime()),
                 transfers::onTick,
-                nowNanos -> migrator.onTick(),
                 members::onTick,
                 sites::onTick,
                 nowNanos -> deduplicationExpiry.onTick(storage.clock.nanoTime()),

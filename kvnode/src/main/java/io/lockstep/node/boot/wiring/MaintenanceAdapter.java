@@ -2,7 +2,6 @@ package io.lockstep.node.boot.wiring;
 
 import io.lockstep.api.StatusResponse;
 import io.lockstep.node.archive.write.Archiver;
-import io.lockstep.node.raft.group.BackgroundLogMigrator;
 import io.lockstep.node.rpc.BackupChunkSource;
 import io.lockstep.node.rpc.MemberMaintenance;
 import io.lockstep.node.serve.members.LeadershipTransfers;
@@ -17,7 +16,6 @@ record MaintenanceAdapter(
         BackupCheckpoints backups,
         Consumer<String> logLevel,
         ClockSkewMonitor clocks,
-        BackgroundLogMigrator migrator,
         Optional<Archiver> archiver)
         implements MemberMaintenance {
     @Override
@@ -53,11 +51,6 @@ record MaintenanceAdapter(
     @Override
     public String clockWarning() {
         return clocks.warning();
-    }
-
-    @Override
-    public String logNote() {
-        return migrator.note();
     }
 
     @Override

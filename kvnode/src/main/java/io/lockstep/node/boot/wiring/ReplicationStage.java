@@ -133,8 +133,7 @@ final class ReplicationStage {
         storage.events.connect(new ApplyEventDispatcher.Calls(proposer, gate, this::onView));
         gate.onPublished(new ReadPosition(storage.state.appliedIndex(), storage.state.revision()));
         leadership = new LeaderChangeNotifier(proposer, gate);
-        stateMachine = new RaftStateMachineAdapter(
-                storage.state, () -> storage.disks.ofRaft().spareBytes(), storage.disks::hasSpaceForSnapshot);
+        stateMachine = new RaftStateMachineAdapter(storage.state, storage.disks::hasSpaceForSnapshot);
         group = parts.opened(startGroup(context, storage));
         completionExecutors.serve(group.messenger()::currentEventLoop);
         groupAdapter.connect(group, proposer, committed, gate);

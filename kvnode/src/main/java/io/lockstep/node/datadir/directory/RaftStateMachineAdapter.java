@@ -1,7 +1,6 @@
 package io.lockstep.node.datadir.directory;
 
 import io.lockstep.node.raft.StateMachine;
-import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.storage.SstVerifier;
 import java.io.IOException;
@@ -9,22 +8,18 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts the replicated state to the Raft group's state machine interface. */
 public final class RaftStateMachineAdapter implements StateMachine {
     private final ReplicatedState state;
-    private final LongSupplier spareDiskBytes;
     private final BooleanSupplier hasSpaceForSnapshot;
 
     /** The latch that the apply thread waits for, or null. Written by tests that pause the node. */
     private volatile @Nullable CountDownLatch held;
 
-    public RaftStateMachineAdapter(
-            ReplicatedState state, LongSupplier spareDiskBytes, BooleanSupplier hasSpaceForSnapshot) {
+    public RaftStateMachineAdapter(ReplicatedState state, BooleanSupplier hasSpaceForSnapshot) {
         this.hasSpaceForSnapshot = hasSpaceForSnapshot;
-        this.spareDiskBytes = spareDiskBytes;
         this.state = state;
     }
 
@@ -101,17 +96,12 @@ public final class RaftStateMachineAdapter implements StateMachine {
     }
 
     @Override
-    public long spareDiskBytes() {
-        return spareDiskBytes.getAsLong();
-    }
-
-    @Override
     public boolean hasSpaceForSnapshot() {
         return hasSpaceForSnapshot.getAsBoolean();
     }
 
     @Override
-    public boolean excludesOldReleases() {
-        return state.level().inUse() >= FeatureLevel.WRITTEN_ONCE;
+    public void excludeOldReleases() {
+        state.excludeReleasesWithoutSegments();
     }
 }

@@ -11,6 +11,7 @@ import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.StateMachine;
 import io.lockstep.node.raft.bootstrap.DiskRollbackDetector;
+import io.lockstep.node.raft.conversion.LogConversion;
 import io.lockstep.node.raft.jraft.JRaftSystemProperties;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.LogSalvage;
@@ -105,7 +106,7 @@ public final class OfflineLogReplay {
      * Applies the entries after {@code covered}.
      *
      * @param appliedTerm the term of the state's last entry
-     * @param scratch an empty directory. It gets a copy of the log, because opening a log writes to it
+     * @param scratch an empty directory. It gets a copy of the log, because opening or converting a log writes to it
      * @param atCommitted runs right after the replay has applied the last entry that the member itself had applied; not
      *     at all if the state already covered that entry
      * @throws IOException if the log is damaged
@@ -113,8 +114,9 @@ public final class OfflineLogReplay {
     public void replay(long covered, long appliedTerm, Path scratch, Runnable atCommitted) throws IOException {
         try {
             JRaftSystemProperties.apply();
-            GuardedLogStorage log = GuardedLogStorage.open(
-                    copyTo(scratch), "stopped", new RaftOptions(), () -> 0, 0, RaftMetrics.NONE, broken -> {});
+            Path copy = copyTo(scratch);
+            LogConversion.convert(copy, covered, () -> {});
+            GuardedLogStorage log = GuardedLogStorage.open(copy, () -> 0, 0, RaftMetrics.NONE, broken -> {});
             try {
                 if (!isSuperseded(log, appliedTerm)) {
                     apply(log, covered, atCommitted);

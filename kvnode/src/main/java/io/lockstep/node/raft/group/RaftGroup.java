@@ -35,7 +35,6 @@ import io.lockstep.node.raft.lifecycle.GroupContext;
 import io.lockstep.node.raft.lifecycle.GroupLifecycle;
 import io.lockstep.node.raft.lifecycle.GroupTimers;
 import io.lockstep.node.raft.lifecycle.LeaderAndMembersView;
-import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.LogReader;
 import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
 import io.lockstep.node.raft.timing.ProgressMonitor;
@@ -410,11 +409,7 @@ public final class RaftGroup implements AutoCloseable {
 
     /** Returns a reader of this member's log; empty before the group has started, and after it has stopped. */
     public Optional<LogReader> log() {
-        return storage().map(LogReader::new);
-    }
-
-    Optional<GuardedLogStorage> storage() {
-        return Optional.ofNullable(life.running()).map(node -> node.log());
+        return Optional.ofNullable(life.running()).map(node -> new LogReader(node.log()));
     }
 
     public RaftMembershipAdmin membership() {

@@ -9,6 +9,7 @@ import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.bootstrap.DiskRollbackDetector;
+import io.lockstep.node.raft.conversion.LogConversion;
 import io.lockstep.node.raft.jraft.FollowerBacklogLimit;
 import io.lockstep.node.raft.jraft.JRaftOptions;
 import io.lockstep.node.raft.jraft.RaftNode;
@@ -31,6 +32,7 @@ import io.lockstep.node.raft.transport.RaftRequestDispatcher;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -65,7 +67,7 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
     @Override
     public RaftNode start() throws RaftStartException {
         RaftOptions raftOptions = JRaftOptions.raft(config, transport.cpu());
-        GuardedLogStorage log = openLog(raftOptions);
+        GuardedLogStorage log = openLog();
         PeerId self = PeerIds.of(config.me().address());
         SlowDiskElectionNode jraft = new SlowDiskElectionNode(config, self, transport.timeouts());
         var owner = new GuardedStorageFactory.Owner(() -> context.lifecycle().running() != null, this::fail);
@@ -125,31 +127,29 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
         return config.joined() && context.state().appliedIndex() == 0;
     }
 
-    private GuardedLogStorage openLog(RaftOptions options) throws RaftStartException {
+    private GuardedLogStorage openLog() throws RaftStartException {
         GuardedLogStorage log = null;
         boolean accepted = false;
         try {
+            LogConversion.convert(config.logDirectory(), newestSnapshot(), context.state()::excludeOldReleases);
             StartupLogChecks.requireNotLost(
                     config.logDirectory(), Math.max(context.state().appliedIndex(), newestSnapshot()));
             PosixFiles.createRestrictedDirectories(config.logDirectory());
             log = GuardedLogStorage.open(
                     config.logDirectory(),
-                    config.groupId(),
-                    options,
                     this::newestSnapshot,
                     config.limits().truncationLagEntries(),
                     context.metrics(),
                     this::fail);
-            log.useSegments(context.state()::excludesOldReleases, context.state()::spareDiskBytes);
             log.limitLag(config.limits().truncationLagBytes());
             checkAndReplay(log);
             Files.createDirectories(config.voteDirectory());
             PosixFiles.createRestrictedDirectories(config.snapshotDirectory());
             accepted = true;
             return log;
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw new RaftStartException(
-                    "the Raft data in " + config.raftDirectory() + " can't be read: " + ExceptionMessages.of(e), e);
+                    "the Raft data in " + config.raftDirectory() + " can't be used: " + ExceptionMessages.of(e), e);
         } finally {
             if (log != null && !accepted) {
                 log.shutdown();

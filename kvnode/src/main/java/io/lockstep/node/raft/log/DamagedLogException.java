@@ -6,10 +6,10 @@ import java.io.IOException;
  * Signals that a log file does not contain what was written to it. Unlike a full disk or a missing permission, this
  * failure is permanent.
  */
-final class DamagedLogException extends IOException {
+public final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    DamagedLogException(String message) {
+    public DamagedLogException(String message) {
         super(message);
     }
 }

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log format that is used from feature level 4 on. The log consists of numbered files, called segments, and each
- * entry is written only once.
+ * The log entries on disk. The log consists of numbered files, called segments, and each entry is written only once.
+ * JRaft's log thread modifies the log, and any thread may read it.
  *
  * <p><b>Rules.</b> An entry is never overwritten. Apart from appends, every change to the log is made by creating or
  * deleting a file.
@@ -42,11 +42,15 @@ import org.slf4j.LoggerFactory;
  * log creates segment 8, which starts at 170. Later, a snapshot up to index 500 replaces all entries. The log skips
  * number 9, creates segment 10, which starts at 501, and deletes segments 7 and 8.
  */
-final class SegmentLog implements StoredLog {
+public final class SegmentLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLog.class);
 
+    /** The warning about a removed append, with a placeholder for its size. */
+    public static final String TORN = "the last append to the Raft log was interrupted, as by a power cut; it was never"
+            + " acknowledged, so its {} bytes are dropped";
+
     /** The segment size. A start scans the newest segment, and truncating the head frees disk space in these units. */
-    static final int SEGMENT_BYTES = 32 << 20;
+    public static final int SEGMENT_BYTES = 32 << 20;
 
     /**
      * A new segment is started early once the current one has reached both this size and a quarter of the log's size.
@@ -72,13 +76,23 @@ final class SegmentLog implements StoredLog {
     private CompletableFuture<Void> deletions = CompletableFuture.completedFuture(null);
     private boolean closed;
 
+    public static boolean isIn(Path directory) throws IOException {
+        return Files.isDirectory(directory) && !filesIn(directory).isEmpty();
+    }
+
+    public static List<Path> filesIn(Path directory) throws IOException {
+        return Segment.numbersIn(directory).stream()
+                .map(number -> Segment.path(directory, number))
+                .toList();
+    }
+
     /** Deletes the directory's segments, and starts a log whose first entry will have this index. */
-    static SegmentLog create(Path directory, long first, int segmentBytes) throws IOException {
+    public static SegmentLog create(Path directory, long first, int segmentBytes) throws IOException {
         delete(directory);
         return new SegmentLog(directory, List.of(Segment.create(directory, 1, first, 0)), segmentBytes);
     }
 
-    static void delete(Path directory) throws IOException {
+    public static void delete(Path directory) throws IOException {
         deleteBefore(directory, Long.MAX_VALUE);
         PosixFiles.sync(directory);
     }
@@ -87,7 +101,7 @@ final class SegmentLog implements StoredLog {
      * @param marked the last entry that is known to have been synced
      * @throws IOException if the log is damaged; its files are then unchanged
      */
-    static SegmentLog open(Path directory, long marked, int segmentBytes) throws IOException {
+    public static SegmentLog open(Path directory, long marked, int segmentBytes) throws IOException {
         List<Long> numbers = Segment.numbersIn(directory);
         Segment newest = Segment.open(directory, numbers.get(numbers.size() - 1));
         List<Segment> segments = new ArrayList<>(List.of(newest));
@@ -101,7 +115,7 @@ final class SegmentLog implements StoredLog {
         }
         SegmentLog log = new SegmentLog(directory, segments, segmentBytes);
         if (torn > 0) {
-            LOG.warn(GuardedLogStorage.TORN, torn);
+            LOG.warn(TORN, torn);
         }
         return log;
     }
@@ -158,13 +172,12 @@ final class SegmentLog implements StoredLog {
         throw new IOException("no segment has entry " + index);
     }
 
-    @Override
     public long first() {
         return first;
     }
 
-    @Override
-    public long last() {
+    /** Returns {@code first() - 1} if there is no entry. */
+    long last() {
         return last;
     }
 
@@ -172,8 +185,13 @@ final class SegmentLog implements StoredLog {
         return index >= first && index <= last;
     }
 
-    @Override
-    public @Nullable LogEntry read(long index) throws IOException {
+    /**
+     * Returns null if the index is outside the log.
+     *
+     * @throws IOException if the entry is missing or damaged
+     */
+    @Nullable
+    LogEntry read(long index) throws IOException {
         try {
             return has(index) ? segmentOf(index).read(index) : null;
         } catch (IOException e) {
@@ -184,8 +202,8 @@ final class SegmentLog implements StoredLog {
         }
     }
 
-    @Override
-    public synchronized List<LogEntry> configurations() throws IOException {
+    /** Returns the configuration entries, oldest first. Only for the thread that starts JRaft. */
+    synchronized List<LogEntry> configurations() throws IOException {
         List<LogEntry> entries = new ArrayList<>();
         for (long index : configurations.tailSet(first)) {
             entries.add(segmentOf(index).read(index));
@@ -193,8 +211,8 @@ final class SegmentLog implements StoredLog {
         return entries;
     }
 
-    @Override
-    public long bytes(long after, long upTo) {
+    /** Estimates the size of the entries from {@code after + 1} to {@code upTo}. */
+    long bytes(long after, long upTo) {
         List<Segment> all = segments;
         long bytes = 0;
         long end = last + 1;
@@ -209,7 +227,7 @@ final class SegmentLog implements StoredLog {
         return bytes;
     }
 
-    @Override
+    /** Appends entries to the log. They are durable on return. */
     public synchronized void append(List<LogEntry> entries) throws IOException {
         requireOpen();
         if (newest().end() >= fullBytes) {
@@ -243,8 +261,11 @@ final class SegmentLog implements StoredLog {
         }
     }
 
-    @Override
-    public synchronized void cutBefore(long kept) throws IOException {
+    /**
+     * Drops the entries before this index, which must be in the log or be the next one. Some may reappear after a
+     * restart.
+     */
+    synchronized void cutBefore(long kept) throws IOException {
         requireOpen();
         first = kept;
         // Keep the last truncated configuration for the next header, because truncated entries may reappear after a
@@ -282,15 +303,15 @@ final class SegmentLog implements StoredLog {
         }
     }
 
-    @Override
-    public synchronized void cutAfter(long kept) throws IOException {
+    /** Durably drops the entries after this one. */
+    synchronized void cutAfter(long kept) throws IOException {
         if (kept < last) {
             continueIn(newest().number + 1, kept + 1);
         }
     }
 
-    @Override
-    public synchronized void restartAt(long next) throws IOException {
+    /** Durably drops all entries. The next one has this index. */
+    synchronized void restartAt(long next) throws IOException {
         first = Long.MAX_VALUE;
         configurations.clear();
         continueIn(newest().number + 2, next);

@@ -33,22 +33,26 @@ public final class StartupLogChecks {
      * @param coveredIndex the last entry in the state or the newest snapshot
      */
     public static void requireNotLost(Path directory, long coveredIndex) throws IOException, RaftStartException {
-        if (RocksLog.isIn(directory)
-                || (Files.isDirectory(directory)
-                        && !Segment.numbersIn(directory).isEmpty())) {
-            return;
-        }
-        long last = coveredIndex;
-        Path markFile = directory.resolveSibling(DataDirEntry.LOG_MARK.fileName());
-        if (Files.exists(markFile)) {
-            try (SyncWatermark watermark = SyncWatermark.open(markFile)) {
-                last = Math.max(last, watermark.index());
-            }
-        }
+        long last = SegmentLog.isIn(directory) ? 0 : Math.max(coveredIndex, watermarkIndexOf(directory));
         if (last > 0) {
             throw refused("the Raft log can't be opened: " + directory
                     + " has lost its files, which held entries up to " + last + " or later");
         }
+    }
+
+    /** Returns the last entry that is known to have been synced, for a log that is not open; 0 if none is known. */
+    public static long watermarkIndexOf(Path directory) throws IOException {
+        Path file = directory.resolveSibling(DataDirEntry.LOG_MARK.fileName());
+        if (!Files.exists(file)) {
+            return 0;
+        }
+        try (SyncWatermark watermark = SyncWatermark.open(file)) {
+            return watermark.index();
+        }
+    }
+
+    public static RaftStartException refusedAsDamaged(DamagedLogException damage) {
+        return refused("the Raft log can't be opened: " + damage.getMessage());
     }
 
     public static void check(GuardedLogStorage log, Path voteDirectory, RequiredLogIndexes required)
@@ -68,17 +72,13 @@ public final class StartupLogChecks {
         checkEntries(log, required, storedTerm.getAsLong());
     }
 
-    /** The last entry that the log has, or must have because it was synchronised up to there. */
+    /** The last entry that the log has, or that it had before a snapshot replaced all entries. */
     public static long expectedEnd(GuardedLogStorage log) {
         return Math.max(log.getLastLogIndex(), log.watermarkIndex());
     }
 
     private static void checkLength(GuardedLogStorage log, RequiredLogIndexes required) throws RaftStartException {
         long last = Math.max(log.getLastLogIndex(), log.getFirstLogIndex() - 1);
-        if (last < log.watermarkIndex()) {
-            throw refused("the log ends at entry " + last + ", but was synchronised up to " + log.watermarkIndex()
-                    + ": its tail is lost");
-        }
         long covered = required.snapshotInstalled() ? Math.max(last, required.snapshotIndex()) : last;
         if (covered < required.stateAppliedIndex()) {
             throw refused("the log ends at entry " + last + ", but the state holds entries up to "

@@ -18,9 +18,8 @@ import org.slf4j.LoggerFactory;
  * also records the last applied entry.
  *
  * <p><b>Problem.</b> If the end of the log is cut off at a record boundary, or if its last record is damaged, the
- * remainder looks like an intact but shorter log. RocksDB can't detect such a loss. If the lost part had replaced older
- * entries, those older entries reappear. The log is then not even shorter, and only the terms of its last entries are
- * wrong.
+ * remainder looks like an intact but shorter log. If the lost part had replaced older entries, those older entries
+ * reappear. The log is then not even shorter, and only the terms of its last entries are wrong.
  *
  * <p><b>Rule.</b> The watermark is raised after each append has been synced. The write of the watermark itself is not
  * synced, so after a power cut the watermark may be too low, but never too high. A watermark that is too low only makes

@@ -126,7 +126,6 @@ public final class MaintenanceService {
                 .setDbSizeQuota(services.quota().quotaBytes())
                 .setSpaceWarning(services.quota().warning())
                 .setClockWarning(services.maintenance().clockWarning())
-                .setLogNote(services.maintenance().logNote())
                 .addAllSlowMembers(node.slowMembers())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setFeatureLevel(level.inUse())

@@ -54,10 +54,7 @@ public final class DataDisks {
         return measure(stateDisk);
     }
 
-    public DiskSpace ofRaft() {
-        if (!areSeparate) {
-            return ofState();
-        }
+    private DiskSpace ofRaft() {
         // Snapshots grow and vanish meanwhile. Take the better of two figures, since a false alarm would stay.
         DiskSpace first = withCopies();
         DiskSpace second = first.spareBytes() < 0 ? withCopies() : first;

@@ -273,6 +273,14 @@ public final class ReplicatedState implements AutoCloseable {
         return housekeeping.compacted(revision);
     }
 
+    /**
+     * Durably makes releases before 0.4.0 refuse this state, whatever its level. Call it before any entry is applied,
+     * and before the log is converted to segments, which those releases would take for a missing log.
+     */
+    public void excludeReleasesWithoutSegments() {
+        dependencies.directory().writeFormat(StateDirectory.SEGMENTS_FORMAT);
+    }
+
     /** Writes memtables to disk; blocks. Any thread except the apply thread. */
     public void flush() {
         housekeeping.flush();

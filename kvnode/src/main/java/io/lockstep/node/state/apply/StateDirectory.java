@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,6 +37,9 @@ import java.util.stream.Stream;
  * deleted at the next start.
  */
 final class StateDirectory {
+    /** The lowest format that only releases which can read a log in segments accept. */
+    static final int SEGMENTS_FORMAT = 5;
+
     private static final String FORMAT_FILE = DataDirEntry.STATE_FORMAT.fileName();
     private static final String CURRENT_FILE = DataDirEntry.STATE_CURRENT.fileName();
     private static final String FORMAT_PREFIX = "lockstep-state ";
@@ -56,7 +60,7 @@ final class StateDirectory {
         try {
             PosixFiles.createRestrictedDirectories(directory);
             StateDirectory opened = new StateDirectory(directory);
-            opened.checkFormat();
+            opened.format().ifPresent(format -> StateFormatVersion.require(format, "the state in " + directory));
             return opened;
         } catch (IOException e) {
             throw new StateOpenException(
@@ -64,10 +68,11 @@ final class StateDirectory {
         }
     }
 
-    private void checkFormat() throws IOException {
+    /** Returns the version in the FORMAT file; empty if there is no such file yet. */
+    OptionalInt format() throws IOException {
         Path file = directory.resolve(FORMAT_FILE);
         if (!Files.exists(file)) {
-            return;
+            return OptionalInt.empty();
         }
         String text = Files.readString(file, StandardCharsets.UTF_8).strip();
         String number = text.startsWith(FORMAT_PREFIX) ? text.substring(FORMAT_PREFIX.length()) : "";
@@ -75,7 +80,7 @@ final class StateDirectory {
             throw new StateOpenException(file + " does not hold a state format but '" + firstOf(text)
                     + "': this is not a state directory, or it is damaged");
         }
-        StateFormatVersion.require(Integer.parseInt(number), "the state in " + directory);
+        return OptionalInt.of(Integer.parseInt(number));
     }
 
     private static String firstOf(String text) {
@@ -206,9 +211,15 @@ final class StateDirectory {
         }
     }
 
-    /** Durably records the format, so that only software that can read it opens the state. */
+    /** Durably records the format, so that only software that can read it opens the state. Never lowers it. */
     void writeFormat(int format) {
-        replace(FORMAT_FILE, FORMAT_PREFIX + format + "\n");
+        try {
+            if (format > format().orElse(0)) {
+                replace(FORMAT_FILE, FORMAT_PREFIX + format + "\n");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + directory.resolve(FORMAT_FILE), e);
+        }
     }
 
     private void replace(String name, String content) {

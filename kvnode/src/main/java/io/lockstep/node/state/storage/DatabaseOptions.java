@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -111,7 +110,7 @@ final class DatabaseOptions implements AutoCloseable {
 
     DatabaseOptions(StorageMemory memory) {
         recentBytes = memory.recentBytes();
-        dbOptions = own(quickToOpen(Map.of())
+        dbOptions = own(quickToOpen()
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
@@ -137,13 +136,10 @@ final class DatabaseOptions implements AutoCloseable {
      * <p>The manifest gets a record for each flush and merge. A start reads them all, and each checkpoint copies them. By
      * default it is rewritten at 1 GiB. If the list of tables alone exceeds our limit, it may grow by 2 % instead of 500 %,
      * so that the manifest shrinks with the list.
-     *
-     * @param byName more options for which RocksDB's Java API has no setter
      */
-    static DBOptions quickToOpen(Map<String, String> byName) {
+    static DBOptions quickToOpen() {
         RocksDB.loadLibrary();
         Properties named = new Properties();
-        byName.forEach(named::setProperty);
         named.setProperty("max_manifest_space_amp_pct", "2");
         return Objects.requireNonNull(
                         DBOptions.getDBOptionsFromProps(named), "RocksDB does not know the options " + named)

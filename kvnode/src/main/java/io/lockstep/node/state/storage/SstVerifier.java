@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -42,7 +41,7 @@ public final class SstVerifier {
     public static void verify(Path database) throws IOException {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try (Options listing = new Options();
-                DBOptions how = DatabaseOptions.quickToOpen(Map.of()).setMaxOpenFiles(OPEN_FILES);
+                DBOptions how = DatabaseOptions.quickToOpen().setMaxOpenFiles(OPEN_FILES);
                 ColumnFamilyOptions standard = new ColumnFamilyOptions()) {
             // An older release has fewer families. A damaged list may give none; then opening reports the damage.
             List<byte[]> names = RocksDB.listColumnFamilies(listing, database.toString());

@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.alipay.sofa.jraft.option.RaftOptions;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.embedded.EmbeddedCluster;
-import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.raft.log.GuardedLogStorage;
+import io.lockstep.node.raft.conversion.OldLog;
 import io.lockstep.proto.backup.CopyReport;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
@@ -55,7 +53,7 @@ class DamagedLogTest {
     }
 
     private void stopOnceThereIs(String segment) {
-        int bytes = segment.equals("1.segment") ? 1 : 1 << 20; // large puts could fill the first before the log moves
+        int bytes = segment.equals("1.segment") ? 1 : 1 << 20;
         PutRequest put = putRequest("key", ByteString.copyFrom(new byte[bytes]));
         await().atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofMillis(1))
@@ -65,7 +63,7 @@ class DamagedLogTest {
                             .put(put)
                             .getHeader()
                             .getRevision();
-                    return Files.exists(log.resolve(segment)) && !Files.exists(log.resolve("CURRENT"));
+                    return Files.exists(log.resolve(segment));
                 });
         cluster.stop(0);
     }
@@ -125,16 +123,21 @@ class DamagedLogTest {
         assertThat(mark).doesNotExist();
 
         // A refused start of 0.5.0 leaves an empty log.
-        GuardedLogStorage.open(
-                        Files.createDirectory(log),
-                        "old",
-                        new RaftOptions(),
-                        () -> 0,
-                        0,
-                        RaftMetrics.NONE,
-                        broken -> {})
-                .shutdown();
+        OldLog.write(log, List.of());
         assertThat(report().getKind()).isEqualTo(CopyReport.Kind.WITHOUT_LOG);
+    }
+
+    @Test
+    void logInRocksDb_isReadWithoutAChangeToItsDirectory() throws Exception {
+        long last = put("unflushed-key");
+        cluster.kill(0);
+        OldLog.replaceSegments(log);
+        long before = DirectorySwap.fingerprint(data);
+        String format = Files.readString(data.resolve("state/FORMAT"));
+
+        assertThat(report().getRevision()).isEqualTo(last);
+        assertThat(DirectorySwap.fingerprint(data)).isEqualTo(before);
+        assertThat(data.resolve("state/FORMAT")).hasContent(format);
     }
 
     @Test

@@ -23,6 +23,7 @@ final class FileState implements StateMachine {
     volatile Runnable onInstall = () -> {};
     volatile Runnable onFlush = () -> {};
     volatile int installs;
+    volatile boolean excludesOldReleases;
     // The apply thread writes.
     volatile int skipped;
 
@@ -45,6 +46,11 @@ final class FileState implements StateMachine {
 
     List<String> values() {
         return visible;
+    }
+
+    @Override
+    public void excludeOldReleases() {
+        excludesOldReleases = true;
     }
 
     @Override

@@ -5,16 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.primitives.Bytes;
 import io.lockstep.node.base.loops.TestLoops;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.bootstrap.BootstrapProtocol;
+import io.lockstep.node.raft.conversion.OldLog;
 import io.lockstep.node.raft.group.TestCluster.Member;
 import io.lockstep.node.raft.jraft.JRaftSystemProperties;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,20 @@ class StartupSafetyTest {
             node.start();
             cluster.leader();
             assertThat(node.state.values()).hasSize(20);
+        }
+    }
+
+    @Test
+    void logInRocksDb_isConverted_andOldReleasesAreExcluded() throws Exception {
+        try (TestCluster cluster = grown()) {
+            Member node = cluster.nodes.get(0);
+            assertThat(node.state.excludesOldReleases).isFalse();
+            OldLog.replaceSegments(node.config().logDirectory());
+            node.start();
+            cluster.commit("new");
+            assertThat(node.state.values()).hasSize(21);
+            assertThat(node.state.excludesOldReleases).isTrue();
+            assertThat(node.config().logDirectory().toFile().list()).containsExactly("1.segment");
         }
     }
 
@@ -63,9 +79,9 @@ class StartupSafetyTest {
     @Test
     void logTailCut_isRefused() throws Exception {
         try (TestCluster cluster = grown()) {
-            Path wal = newestWal(cluster.nodes.get(0));
-            try (RandomAccessFile file = new RandomAccessFile(wal.toFile(), "rw")) {
-                file.setLength(file.length() - 100);
+            Path segment = segmentOf(cluster);
+            try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+                file.setLength(offsetOf("v18", segment));
             }
             assertRefused(cluster, "its tail is lost");
         }
@@ -97,7 +113,7 @@ class StartupSafetyTest {
     @Test
     void bitFlippedInTheMiddleOfTheLog_isRefused() throws Exception {
         try (TestCluster cluster = grown()) {
-            flipBit(newestWal(cluster.nodes.get(0)), 0.5);
+            flipBit("v10", segmentOf(cluster));
             assertRefused(cluster, "Raft log", "can't be opened");
         }
     }
@@ -105,7 +121,7 @@ class StartupSafetyTest {
     @Test
     void bitFlippedInTheLastRecord_isRefused() throws Exception {
         try (TestCluster cluster = grown()) {
-            flipBit(newestWal(cluster.nodes.get(0)), 0.999);
+            flipBit("v19", segmentOf(cluster));
             assertRefused(cluster, "This member must not start with this disk");
         }
     }
@@ -229,17 +245,19 @@ class StartupSafetyTest {
         assertThat(node.group).isNull();
     }
 
-    private static Path newestWal(Member node) throws IOException {
-        try (Stream<Path> files = Files.list(node.config().logDirectory())) {
-            return files.filter(file -> file.toString().endsWith(".log"))
-                    .max(Comparator.naturalOrder())
-                    .orElseThrow();
-        }
+    private static Path segmentOf(TestCluster cluster) {
+        return cluster.nodes.get(0).config().logDirectory().resolve("1.segment");
     }
 
-    private static void flipBit(Path path, double where) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            long position = (long) ((file.length() - 1) * where);
+    private static int offsetOf(String value, Path segment) throws IOException {
+        int offset = Bytes.indexOf(Files.readAllBytes(segment), value.getBytes(StandardCharsets.UTF_8));
+        assertThat(offset).isPositive();
+        return offset;
+    }
+
+    private static void flipBit(String ofValue, Path segment) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            long position = offsetOf(ofValue, segment);
             file.seek(position);
             int value = file.read();
             file.seek(position);

@@ -13,10 +13,10 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /** Entries whose content follows from their index and term, and the files that hold them. */
-final class Entries {
+public final class Entries {
     private Entries() {}
 
-    static LogEntry data(long index, long term, int bytes) {
+    public static LogEntry data(long index, long term, int bytes) {
         byte[] data = new byte[bytes];
         new SplittableRandom(100 * index + term).nextBytes(data);
         return data(index, term, data);
@@ -30,7 +30,7 @@ final class Entries {
         return entry;
     }
 
-    static LogEntry configuration(long index, long term) {
+    public static LogEntry configuration(long index, long term) {
         LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
         entry.setId(new LogId(index, term));
         entry.setPeers(List.of(new PeerId("localhost", 1), new PeerId("localhost", 2)));
@@ -38,14 +38,21 @@ final class Entries {
         return entry;
     }
 
-    static List<String> filesIn(Path directory) throws IOException {
+    /** Records that the log in this directory is synced up to this entry. */
+    public static void mark(Path directory, long index, long term) throws IOException {
+        try (SyncWatermark watermark = SyncWatermark.open(directory.resolveSibling("log.mark"))) {
+            watermark.raise(index, term);
+        }
+    }
+
+    public static List<String> filesIn(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
     }
 
     /** Adds the files of one directory to another, unless it has them. */
-    static Path copy(Path from, Path to) throws IOException {
+    public static Path copy(Path from, Path to) throws IOException {
         Files.createDirectories(to);
         for (String name : filesIn(from)) {
             if (!Files.exists(to.resolve(name))) {

@@ -4,14 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
-import com.alipay.sofa.jraft.option.LogStorageOptions;
-import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import com.google.common.primitives.Bytes;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import java.nio.ByteBuffer;
@@ -33,28 +29,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GuardedLogStorageTest {
-    private static final long LAG = 5;
-
     @TempDir
     Path directory;
 
     private final List<String> broken = new ArrayList<>();
-    boolean allowsSegments;
     private GuardedLogStorage log;
+    private long lag = 5;
     private long newestSnapshot = Long.MAX_VALUE - 1;
 
     @BeforeEach
     void open() throws Exception {
         Files.createDirectories(directory.resolve("log"));
         log = GuardedLogStorage.open(
-                directory.resolve("log"),
-                "g",
-                new RaftOptions(),
-                () -> newestSnapshot,
-                LAG,
-                RaftMetrics.NONE,
-                broken::add);
-        log.useSegments(() -> allowsSegments, () -> Long.MAX_VALUE);
+                directory.resolve("log"), () -> newestSnapshot, lag, RaftMetrics.NONE, broken::add);
     }
 
     @AfterEach
@@ -65,6 +52,11 @@ class GuardedLogStorageTest {
     private void reopen() throws Exception {
         log.shutdown();
         open();
+    }
+
+    @Test
+    void newLog_isASegment() throws Exception {
+        assertThat(Entries.filesIn(directory.resolve("log"))).containsExactly("1.segment");
     }
 
     @Test
@@ -132,11 +124,9 @@ class GuardedLogStorageTest {
         } catch (RaftStartException refused) {
             return;
         }
-        if (log.getLastLogIndex() >= log.watermarkIndex()) { // StartupLogChecks refuses a shorter log
-            assertThat(log.getEntry(log.getLastLogIndex()).getId())
-                    .as("the last entry in %s", directory)
-                    .isEqualTo(last.getId());
-        }
+        assertThat(log.getEntry(log.getLastLogIndex()).getId())
+                .as("the last entry in %s", directory)
+                .isEqualTo(last.getId());
         log.shutdown();
     }
 
@@ -247,41 +237,18 @@ class GuardedLogStorageTest {
     }
 
     @Test
-    void configurationEntry_thatIsNotInTheLogAnyMore_isDroppedOnLoad() throws Exception {
-        allowsSegments = false;
-        append(1, 3);
-        log.appendEntries(List.of(Entries.configuration(4, 1)));
-        log.shutdown();
-        forgetInEntriesOnly(4);
-        open();
-        log.appendEntries(List.of(entry(4, 2), entry(5, 2)));
+    @Tag("full")
+    void truncatePrefix_ofFewButLargeEntries_lagsByNoMoreThanItsBytes() throws Exception {
+        lag = 10_000;
         reopen();
-        ConfigurationManager manager = new ConfigurationManager();
-        LogStorageOptions options = new LogStorageOptions();
-        options.setConfigurationManager(manager);
-        options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
-        assertThat(log.init(options)).isTrue();
-        assertThat(manager.getLastConfiguration().getId().getIndex()).isZero();
-    }
-
-    /** What a crash between the two deletions of a suffix truncation leaves behind. */
-    private void forgetInEntriesOnly(long index) throws Exception {
-        List<org.rocksdb.ColumnFamilyHandle> handles = new ArrayList<>();
-        try (org.rocksdb.DBOptions options = new org.rocksdb.DBOptions();
-                org.rocksdb.ColumnFamilyOptions family = new org.rocksdb.ColumnFamilyOptions()
-                        .setMergeOperator(new org.rocksdb.StringAppendOperator())
-                        .useFixedLengthPrefixExtractor(8);
-                org.rocksdb.RocksDB db = org.rocksdb.RocksDB.open(
-                        options,
-                        directory.resolve("log").toString(),
-                        List.of(
-                                new org.rocksdb.ColumnFamilyDescriptor("Configuration".getBytes(UTF_8), family),
-                                new org.rocksdb.ColumnFamilyDescriptor(
-                                        org.rocksdb.RocksDB.DEFAULT_COLUMN_FAMILY, family)),
-                        handles)) {
-            db.delete(handles.get(1), ByteBuffer.allocate(8).putLong(index).array());
-            handles.forEach(org.rocksdb.ColumnFamilyHandle::close);
+        log.limitLag(128 << 20);
+        for (long index = 1; index <= 13; index++) {
+            log.appendEntry(Entries.data(index, 1, 15 << 20));
         }
+        log.truncatePrefix(4);
+        assertThat(log.getFirstLogIndex()).isEqualTo(1);
+        log.truncatePrefix(14);
+        assertThat(log.getFirstLogIndex()).isBetween(6L, 8L); // at most eight fit
     }
 
     @Test
@@ -334,11 +301,11 @@ class GuardedLogStorageTest {
     /** JRaft writes nothing more then. */
     @Test
     void getEntry_thatIsLost_wakesWhoWaitsForTheNext() throws Exception {
-        allowsSegments = false;
         append(1, 9);
-        log.shutdown();
-        forgetInEntriesOnly(4);
-        open();
+        Path segment = directory.resolve("log/1.segment");
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[Bytes.indexOf(bytes, "value 4".getBytes(UTF_8))] ^= 1;
+        Files.write(segment, bytes);
         assertThat(log.getEntry(12)).isNull();
         CompletableFuture<Boolean> next = awaitDurable(10, 1);
         assertThat(broken).isEmpty();
@@ -347,7 +314,7 @@ class GuardedLogStorageTest {
         assertThat(next.get(60, TimeUnit.SECONDS)).isFalse();
     }
 
-    /** Entries that others have replaced would stay. A database that was closed stands for one whose disk fails. */
+    /** Entries that others have replaced would stay. A log that was closed stands for one whose disk fails. */
     @Test
     void truncateSuffix_thatFails_isReportedAndStopsTheLog() {
         append(1, 10);
@@ -363,21 +330,6 @@ class GuardedLogStorageTest {
         assertThat(log.watermarkIndex()).isEqualTo(10);
         log.truncateSuffix(4);
         assertThat(log.watermarkIndex()).isEqualTo(4);
-    }
-
-    @Test
-    void logOfJRaftItself_isReadAsItIs() throws Exception {
-        allowsSegments = false;
-        append(1, 3);
-        log.shutdown();
-        RocksDBLogStorage plain = new RocksDBLogStorage(directory.resolve("log").toString(), new RaftOptions());
-        LogStorageOptions options = new LogStorageOptions();
-        options.setConfigurationManager(new ConfigurationManager());
-        options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
-        assertThat(plain.init(options)).isTrue();
-        assertThat(plain.getLastLogIndex()).isEqualTo(3);
-        plain.shutdown();
-        open();
     }
 
     private long termOf(long index) {

@@ -58,8 +58,6 @@ class FullDiskTest {
         cluster = builder.directory(folder)
                 .upkeep(Upkeep.DEFAULT.withMinFreeBytes(minFreeBytes))
                 .start();
-        Path log = folder.resolve("n1/raft/log");
-        await().until(() -> Files.exists(log.resolve("1.segment")) && Files.notExists(log.resolve("CURRENT")));
     }
 
     private static boolean run(String... command) throws Exception {

@@ -1,18 +1,16 @@
-package io.lockstep.node.raft.log;
+package io.lockstep.node.raft.conversion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.option.RaftOptions;
 import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.state.storage.TornWalTailRepair;
+import io.lockstep.node.raft.log.DamagedLogException;
+import io.lockstep.node.raft.log.Entries;
+import io.lockstep.node.raft.log.GuardedLogStorage;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -28,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The power goes while entries are appended that nobody was told of: the disk has any of their pages. */
+/** The power goes while an old release appends entries that it has not acknowledged: the disk has any of their pages. */
 class TornAppendTest {
     private static final int SYNCHRONISED = 20;
     private static final int SECTOR = 512;
@@ -37,7 +35,6 @@ class TornAppendTest {
     Path directory;
 
     private Path log;
-    private Path mark;
     private Path wal;
     /** The newest write-ahead log before and after the append that the power cut interrupts. */
     private byte[] before = {};
@@ -47,50 +44,28 @@ class TornAppendTest {
     @BeforeEach
     void open() throws Exception {
         log = Files.createDirectories(directory.resolve("raft/log"));
-        mark = log.resolveSibling("log.mark");
     }
 
     private GuardedLogStorage openLog() throws Exception {
-        return GuardedLogStorage.open(log, "g", options(), () -> 0, 10, RaftMetrics.NONE, what -> {});
-    }
-
-    private static RaftOptions options() {
-        RaftOptions options = new RaftOptions();
-        options.setEnableLogEntryChecksum(true);
-        return options;
+        LogConversion.convert(log, 0, () -> {});
+        return GuardedLogStorage.open(log, () -> 0, 10, RaftMetrics.NONE, what -> {});
     }
 
     /** Leaves the disk as it is when the process is killed right after the append; the mark does not know of that one. */
     private void interruptAppendOf(int entries, int bytes) throws Exception {
-        GuardedLogStorage open = openLog();
-        for (long index = 1; index <= SYNCHRONISED; index++) {
-            open.appendEntries(List.of(entry(index, 300)));
-        }
-        wal = newestWal();
-        before = Files.readAllBytes(wal);
-        byte[] marked = Files.readAllBytes(mark);
-        open.appendEntries(LongStream.rangeClosed(SYNCHRONISED + 1, SYNCHRONISED + entries)
-                .mapToObj(index -> entry(index, bytes))
-                .toList());
-        after = Files.readAllBytes(wal);
-        Path killed = directory.resolve("killed");
-        copy(log, killed);
-        open.shutdown();
-        try (Stream<Path> files = Files.list(log)) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
+        try (OldLog old = new OldLog(log)) {
+            for (long index = 1; index <= SYNCHRONISED; index++) {
+                old.append(List.of(entry(index, 300)));
             }
-        }
-        copy(killed, log);
-        Files.write(mark, marked);
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        Files.createDirectories(to);
-        try (Stream<Path> files = Files.list(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(file.getFileName()));
-            }
+            wal = newestWal();
+            before = Files.readAllBytes(wal);
+            Entries.mark(log, SYNCHRONISED, 1);
+            old.append(LongStream.rangeClosed(SYNCHRONISED + 1, SYNCHRONISED + entries)
+                    .mapToObj(index -> entry(index, bytes))
+                    .toList());
+            after = Files.readAllBytes(wal);
+            log = Entries.copy(log, log.resolveSibling("killed"));
+            wal = newestWal();
         }
     }
 
@@ -176,9 +151,8 @@ class TornAppendTest {
                 Arrays.fill(damaged, from, from + random.nextInt(1, SECTOR), (byte) 0);
             }
             Files.write(wal, damaged);
-            assertThat(TornWalTailRepair.removeTorn(log, 0).damage())
-                    .as("seed %d", seed)
-                    .isPresent();
+            assertThatThrownBy(() -> TornWalTailRepair.removeTorn(log, 0), "seed %d", seed)
+                    .isInstanceOf(DamagedLogException.class);
             assertThat(Files.readAllBytes(wal)).as("seed %d", seed).isEqualTo(damaged);
         }
         assertThatThrownBy(this::openLog)
@@ -199,31 +173,26 @@ class TornAppendTest {
     /** The first append after a flush is alone in its file; all that it follows is in others. */
     @Test
     void tornAppend_inANewFile_leavesWhatWasFlushedBefore() throws Exception {
-        GuardedLogStorage open = openLog();
-        Path first = newestWal();
         long last = 0;
-        while (newestWal().equals(first)) {
-            last++;
-            open.appendEntries(List.of(entry(last, 1 << 20)));
+        byte[] torn;
+        try (OldLog old = new OldLog(log)) {
+            Path first = newestWal();
+            while (newestWal().equals(first)) {
+                last++;
+                old.append(List.of(entry(last, 1 << 20)));
+            }
+            wal = newestWal();
+            torn = Files.readAllBytes(wal);
         }
-        wal = newestWal();
-        byte[] torn = Files.readAllBytes(wal);
-        open.shutdown();
         assertThat(torn).hasSizeGreaterThan(1 << 20);
         Arrays.fill(torn, 4096, 8192, (byte) 0);
         Files.write(wal, torn);
-        assertThat(TornWalTailRepair.removeTorn(log, last).damage())
-                .hasValueSatisfying(why -> assertThat(why).contains("its tail is lost"));
-        assertThat(TornWalTailRepair.removeTorn(log, last - 1).removedBytes()).isEqualTo(torn.length);
+        long tornIndex = last;
+        assertThatThrownBy(() -> TornWalTailRepair.removeTorn(log, tornIndex)).hasMessageContaining("its tail is lost");
+        assertThat(TornWalTailRepair.removeTorn(log, tornIndex - 1)).isEqualTo(torn.length);
     }
 
     private static LogEntry entry(long index, int bytes) {
-        byte[] data = new byte[bytes];
-        new Random(index).nextBytes(data);
-        LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
-        entry.setId(new LogId(index, 1));
-        entry.setData(ByteBuffer.wrap(data));
-        entry.setChecksum(entry.checksum());
-        return entry;
+        return Entries.data(index, 1, bytes);
     }
 }

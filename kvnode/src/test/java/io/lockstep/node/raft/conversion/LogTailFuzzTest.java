@@ -1,4 +1,4 @@
-package io.lockstep.node.state.storage;
+package io.lockstep.node.raft.conversion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +21,7 @@ import org.rocksdb.RocksDBException;
 public final class LogTailFuzzTest {
     /** Returns logs with small writes, and with a write that crosses a block boundary. */
     public static List<byte[]> samples() throws IOException, RocksDBException {
-        Database.loadLibrary();
+        RocksDB.loadLibrary();
         return List.of(logOf(1, 20, 300), logOf(10, 33_000, 10));
     }
 

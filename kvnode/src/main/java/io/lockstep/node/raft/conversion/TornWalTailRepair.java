@@ -1,28 +1,18 @@
-package io.lockstep.node.state.storage;
+package io.lockstep.node.raft.conversion;
 
+import io.lockstep.node.raft.log.DamagedLogException;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.rocksdb.ColumnFamilyDescriptor;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.DBOptions;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.StringAppendOperator;
 
 /**
  * Repairs a Raft log in RocksDB after a power cut, by removing the torn append at the end of its write-ahead log.
@@ -44,55 +34,40 @@ import org.rocksdb.StringAppendOperator;
  * too low. So the log is also compared with the state and the snapshot once it is open. Only the removal of old entries
  * is written without a sync. Losing it with the append is harmless, because it is repeated at each start.
  */
-public final class TornWalTailRepair {
+final class TornWalTailRepair {
     private static final Pattern WAL = Pattern.compile("\\d+\\.log");
     private static final Pattern DATA = Pattern.compile("\\d+\\.(log|sst)|CURRENT|IDENTITY|MANIFEST-.*|OPTIONS-.*");
-    // The names that JRaft uses in the log's database.
-    private static final byte[] CONFIGURATIONS = "Configuration".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] FIRST_ENTRY = "meta/firstLogIndex".getBytes(StandardCharsets.US_ASCII);
 
     private TornWalTailRepair() {}
-
-    /**
-     * The result of checking the log's tail.
-     *
-     * @param removedBytes the size of the removed append, or 0 if nothing was removed
-     * @param damage the reason why the log must not be opened, if any; the log was then left unchanged
-     */
-    public record Outcome(long removedBytes, Optional<String> damage) {
-        private static final Outcome WHOLE = new Outcome(0, Optional.empty());
-
-        private static Outcome damaged(String what) {
-            return new Outcome(0, Optional.of(what));
-        }
-    }
 
     /**
      * Removes an interrupted append from the end of the log. The log must not be open.
      *
      * @param synchronisedEntry the last entry that is known to be synced to disk
+     * @return the size of the removed append, or 0 if there was none
+     * @throws DamagedLogException if the log must not be opened; it is then unchanged
      */
-    public static Outcome removeTorn(Path directory, long synchronisedEntry) throws IOException {
+    static long removeTorn(Path directory, long synchronisedEntry) throws IOException {
         Optional<Path> newest = newestFile(directory);
         if (newest.isEmpty()) {
-            return Outcome.WHOLE;
+            return 0;
         }
         Path file = newest.get();
         WalScan.Outcome found = WalScan.read(file);
         if (found.isWhole()) {
-            return Outcome.WHOLE;
+            return 0;
         }
         if (found.continuesAfterDamage()) {
-            return Outcome.damaged(file + " is damaged at byte " + found.wholeBytes()
+            throw new DamagedLogException(file + " is damaged at byte " + found.wholeBytes()
                     + ", and later writes prove that this part had been synchronised");
         }
         long last = lastEntryBefore(file, found.wholeBytes());
         if (last < synchronisedEntry) {
-            return Outcome.damaged(file + " is damaged or cut after entry " + last + ", but was synchronised up to "
-                    + synchronisedEntry + ": its tail is lost");
+            throw new DamagedLogException(file + " is damaged or cut after entry " + last
+                    + ", but was synchronised up to " + synchronisedEntry + ": its tail is lost");
         }
         cut(file, found.wholeBytes());
-        return new Outcome(found.bytes() - found.wholeBytes(), Optional.empty());
+        return found.bytes() - found.wholeBytes();
     }
 
     private static void cut(Path file, long bytes) throws IOException {
@@ -119,7 +94,7 @@ public final class TornWalTailRepair {
      */
     private static long lastEntryBefore(Path damaged, long wholeBytes) throws IOException {
         Path log = damaged.resolveSibling("before-damage");
-        delete(log); // left by an interrupted start
+        DurableFiles.delete(log); // left by an interrupted start
         Files.createDirectory(log);
         try {
             for (Path file : filesIn(damaged.resolveSibling(""))) {
@@ -130,9 +105,11 @@ public final class TornWalTailRepair {
                     PosixFiles.linkOrCopy(file, copy);
                 }
             }
-            return lastEntry(log);
+            try (RocksLog shortened = new RocksLog(log)) {
+                return shortened.last();
+            }
         } finally {
-            delete(log);
+            DurableFiles.delete(log);
         }
     }
 
@@ -146,54 +123,9 @@ public final class TornWalTailRepair {
         }
     }
 
-    private static void delete(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            for (Path file : filesIn(directory)) {
-                Files.delete(file);
-            }
-            Files.delete(directory);
-        }
-    }
-
     private static List<Path> filesIn(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.toList();
         }
-    }
-
-    private static long lastEntry(Path directory) throws IOException {
-        List<ColumnFamilyHandle> families = new ArrayList<>();
-        // Open the copy with the same options as the log. With other options, RocksDB crashes while it reads the list
-        // of files in the manifest.
-        try (DBOptions options = RaftLogOptions.dbOptions();
-                StringAppendOperator merge = new StringAppendOperator();
-                ColumnFamilyOptions family =
-                        new ColumnFamilyOptions().setMergeOperator(merge).useFixedLengthPrefixExtractor(Long.BYTES);
-                RocksDB log = RocksDB.openReadOnly(options, directory.toString(), descriptors(family), families)) {
-            try {
-                byte[] first = log.get(families.get(1), FIRST_ENTRY);
-                // The log may be empty because a snapshot has replaced all entries.
-                long beforeFirst = first == null ? 0 : ByteBuffer.wrap(first).getLong() - 1;
-                return Math.max(beforeFirst, lastEntry(log, families.get(0)));
-            } finally {
-                families.forEach(ColumnFamilyHandle::close);
-            }
-        } catch (RocksDBException e) {
-            throw new IOException("the Raft log can't be opened: " + e.getMessage(), e);
-        }
-    }
-
-    private static long lastEntry(RocksDB log, ColumnFamilyHandle entries) {
-        try (ReadOptions inOrder = new ReadOptions().setTotalOrderSeek(true);
-                RocksIterator each = log.newIterator(entries, inOrder)) {
-            each.seekToLast();
-            return each.isValid() ? ByteBuffer.wrap(each.key()).getLong() : 0;
-        }
-    }
-
-    private static List<ColumnFamilyDescriptor> descriptors(ColumnFamilyOptions options) {
-        return List.of(
-                new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options),
-                new ColumnFamilyDescriptor(CONFIGURATIONS, options));
     }
 }

@@ -1,4 +1,4 @@
-package io.lockstep.node.state.storage;
+package io.lockstep.node.raft.conversion;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
