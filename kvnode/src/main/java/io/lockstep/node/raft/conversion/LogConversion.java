@@ -55,7 +55,7 @@ public final class LogConversion {
     }
 
     /**
-     * Converts the log in a directory, if it has the old format. Blocks.
+     * Converts a starting member's log, if it has the old format. Blocks.
      *
      * @param coveredIndex the last entry that the caller can do without, because a snapshot or the state contains it
      * @param excludeOldReleases durably makes releases before 0.4.0 refuse the data directory
@@ -64,7 +64,15 @@ public final class LogConversion {
      */
     public static void convert(Path directory, long coveredIndex, Runnable excludeOldReleases)
             throws IOException, RaftStartException {
+        if (RocksLog.isIn(directory)) {
+            LOG.info("the Raft log in {} has an old format, and is converted before this member starts", directory);
+        }
         new LogConversion(directory, excludeOldReleases, () -> {}).run(coveredIndex);
+    }
+
+    /** Like {@link #convert}, for the copy of a log in the scratch folder of an offline command. */
+    public static void convertCopy(Path directory, long coveredIndex) throws IOException, RaftStartException {
+        new LogConversion(directory, () -> {}, () -> {}).run(coveredIndex);
     }
 
     void run(long coveredIndex) throws IOException, RaftStartException {
@@ -116,7 +124,6 @@ public final class LogConversion {
                         + ", but was synchronised up to " + marked + ": its tail is lost");
             }
             long first = firstToCopy(old, coveredIndex);
-            LOG.info("converting the entries {} to {} of the Raft log to segment files", first, old.last());
             try (SegmentLog copy = SegmentLog.create(directory, first, SegmentLog.SEGMENT_BYTES)) {
                 afterStep.run();
                 copyEntries(old, copy);

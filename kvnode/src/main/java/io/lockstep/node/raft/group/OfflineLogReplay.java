@@ -115,7 +115,7 @@ public final class OfflineLogReplay {
         try {
             JRaftSystemProperties.apply();
             Path copy = copyTo(scratch);
-            LogConversion.convert(copy, covered, () -> {});
+            LogConversion.convertCopy(copy, covered);
             GuardedLogStorage log = GuardedLogStorage.open(copy, () -> 0, 0, RaftMetrics.NONE, broken -> {});
             try {
                 if (!isSuperseded(log, appliedTerm)) {
