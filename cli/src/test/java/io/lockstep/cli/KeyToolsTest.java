@@ -279,7 +279,7 @@ final class KeyToolsTest {
         {"key":"wrong/x","value":"LARGE"}                  | key and value have 100 kB, more than
         {"key":"wrong/x","value":"HUGE"}                   | key and value have 3.0 MB, more than
         [{"key":"wrong/x","value":"1"}]                    | this is an array
-        exported 300 keys                                  | expected { at "exported 300
+        exported 300 keys                                  | this is not a JSON object
         """)
     void import_wrongLastLine_isNamedAndNothingIsWritten(String last, String why) throws IOException {
         String good = IntStream.rangeClosed(1, 300)

@@ -316,7 +316,7 @@ final class SiteReplayTest {
                         "{\"type\":\"DELETE\",\"key\":\"\\ud800\"}",
                         "unpaired UTF-16 surrogate",
                         "1 changes after revision 9,000",
-                        "line 2: expected { at \"1 changes",
+                        "line 2: this is not a JSON object",
                         good,
                         "line 2: an earlier line changes the same key")
                 .forEach((bad, message) -> {
