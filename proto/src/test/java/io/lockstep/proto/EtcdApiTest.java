@@ -94,7 +94,6 @@ class EtcdApiTest {
                         Map.entry("field etcdserverpb.StatusResponse.archive_problem", "1006 string"),
                         Map.entry("field etcdserverpb.StatusResponse.space_warning", "1007 string"),
                         Map.entry("field etcdserverpb.StatusResponse.clock_warning", "1008 string"),
-                        Map.entry("field etcdserverpb.StatusResponse.log_note", "1009 string"),
                         Map.entry("field etcdserverpb.StatusResponse.slow_members", "1010 repeated string"),
                         Map.entry("field etcdserverpb.WatchCreateRequest.with_stamps", "1002 bool"),
                         Map.entry("field mvccpb.Event.time_millis", "1001 int64"),

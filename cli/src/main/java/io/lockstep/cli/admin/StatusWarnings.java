@@ -23,9 +23,7 @@ public final class StatusWarnings {
                 .toList();
         Stream<String> others = Stream.of(
                 space(all, nameAt), ArchiveLagWarning.of(statuses, nameAt), UnfinishedUpgradeWarning.of(statuses));
-        Stream<String> ofMembers = Stream.concat(
-                ofEach(all, nameAt, StatusResponse::getClockWarning), ofEach(all, nameAt, StatusResponse::getLogNote));
-        return Stream.of(slowMembers(all).stream(), ofMembers, others)
+        return Stream.of(slowMembers(all).stream(), clocks(all, nameAt), others)
                 .flatMap(Function.identity())
                 .filter(line -> !line.isEmpty())
                 .toList();
@@ -41,11 +39,11 @@ public final class StatusWarnings {
         return List.copyOf(byName.values());
     }
 
-    private static Stream<String> ofEach(
-            List<StatusResponse> all, IntFunction<String> nameAt, Function<StatusResponse, String> note) {
+    private static Stream<String> clocks(List<StatusResponse> all, IntFunction<String> nameAt) {
         return IntStream.range(0, all.size())
-                .filter(at -> !note.apply(all.get(at)).isEmpty())
-                .mapToObj(at -> nameAt.apply(at) + " " + ControlCharEscaper.line(note.apply(all.get(at))));
+                .filter(at -> !all.get(at).getClockWarning().isEmpty())
+                .mapToObj(at -> nameAt.apply(at) + " "
+                        + ControlCharEscaper.line(all.get(at).getClockWarning()));
     }
 
     /** Returns the warning of the largest member that has one. Members hold the same data, so one line is enough. */

@@ -55,6 +55,12 @@ class ReleasedApiTest {
             CONSTRUCTOR_REMOVED: io.lockstep.node.config.Upkeep.Upkeep(long, OptionalLong, CompactionRule, Duration)
             CONSTRUCTOR_REMOVED: io.lockstep.node.config.Upkeep.Upkeep(long, OptionalLong, CompactionRule, Duration, Optional)
             CONSTRUCTOR_REMOVED: io.lockstep.spring.LockstepProperties.LockstepProperties(List, String, String, LockstepProperties$Tls, Duration, Duration)
+            FIELD_REMOVED: io.lockstep.api.StatusResponse.LOG_NOTE_FIELD_NUMBER
+            METHOD_REMOVED: io.lockstep.api.StatusResponse$Builder.clearLogNote()
+            METHOD_REMOVED: io.lockstep.api.StatusResponse$Builder.setLogNote(String)
+            METHOD_REMOVED: io.lockstep.api.StatusResponse$Builder.setLogNoteBytes(ByteString)
+            METHOD_REMOVED: io.lockstep.api.StatusResponseOrBuilder.getLogNote()
+            METHOD_REMOVED: io.lockstep.api.StatusResponseOrBuilder.getLogNoteBytes()
             METHOD_REMOVED: io.lockstep.client.AsyncKeyspace.counter(String)
             METHOD_REMOVED: io.lockstep.client.Elections.campaign(ByteString, ByteString, Lease, Duration)
             METHOD_REMOVED: io.lockstep.client.Keyspace.counter(String)
