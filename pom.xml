@@ -51,8 +51,6 @@
     <jackson2.version>2.23.1</jackson2.version>
     <jackson3.version>3.3.1</jackson3.version>
     <jmh.version>1.37</jmh.version>
-    <profiler.version>4.6</profiler.version>
-    <profiler.converter.version>4.5</profiler.converter.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <nullaway.version>0.14.4</nullaway.version>
     <!-- jqwik needs JUnit 5. From 1.10 on, jqwik restricts how it may be used. -->
@@ -228,16 +226,6 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>tools.profiler</groupId>
-        <artifactId>async-profiler</artifactId>
-        <version>${profiler.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>tools.profiler</groupId>
-        <artifactId>jfr-converter</artifactId>
-        <version>${profiler.converter.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
