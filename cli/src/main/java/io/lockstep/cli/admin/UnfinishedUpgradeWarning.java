@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 
 /** The line below a status table that reports an unfinished upgrade. */
 public final class UnfinishedUpgradeWarning {
-    private static final int EXACTLY_ONCE_LEVEL = 3;
     private static final Comparator<StatusResponse> BY_PROGRESS =
             Comparator.comparingLong(StatusResponse::getRaftAppliedIndex);
 
@@ -76,11 +75,10 @@ public final class UnfinishedUpgradeWarning {
             return "feature level " + level + ": these members do not support all features of the newest version yet: "
                     + status.getMembersBehind();
         }
-        String gain = level < EXACTLY_ONCE_LEVEL ? "exactly-once writes" : "the new version's remaining features";
         return status.getKnownFeatureLevel() == level
                 ? ""
                 : "feature level " + level + ", all members know " + status.getKnownFeatureLevel()
-                        + ": members can still go back to the previous version; " + gain
-                        + " start with \"kv upgrade finish\"";
+                        + ": members can still go back to the previous version; the new version's remaining features start"
+                        + " with \"kv upgrade finish\"";
     }
 }

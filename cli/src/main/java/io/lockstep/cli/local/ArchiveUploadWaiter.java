@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
  * no log-in.
  */
 record ArchiveUploadWaiter(LocalCluster cluster, ReadinessCheck readiness) {
-    /** A node reports a feature level that is too low only after 15 s. */
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

@@ -1,7 +1,5 @@
 package io.lockstep.cli.local;
 
-import io.lockstep.api.StatusResponse;
-import io.lockstep.cli.admin.UnfinishedUpgradeWarning;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.cli.command.LocalSite;
@@ -19,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,7 +46,6 @@ import picocli.CommandLine.Option;
 final class UpCommand implements Callable<Integer> {
     private static final List<Integer> PORTS = List.of(2379, 22379, 32379, 42379, 52379);
     private static final int DEFAULT_NODES = 3;
-    private static final long LEVEL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
@@ -141,9 +136,6 @@ final class UpCommand implements Callable<Integer> {
                     LinkFaultController links = new LinkFaultController(local, timeout, console);
                     ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
                 links.awaitStarted(started.isEmpty() ? local.nodes() : started, faults);
-                if (isNew) {
-                    awaitFeatureLevel(readiness, timeout);
-                }
             }
             console.printLine("");
             console.printLine(summary(local, faults));
@@ -230,23 +222,6 @@ final class UpCommand implements Callable<Integer> {
                 new StandbySiteSetup(site, console).follow(timeout);
             }
         }
-    }
-
-    /**
-     * Waits until a new cluster has set its feature level, which it does just after it starts serving. Until then its
-     * status would report an unfinished upgrade.
-     */
-    private static void awaitFeatureLevel(ReadinessCheck readiness, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (System.nanoTime() - deadline < 0 && !hasLevel(readiness.statuses())) {
-            LockSupport.parkNanos(LEVEL_PAUSE_NANOS);
-        }
-    }
-
-    private static boolean hasLevel(List<Optional<StatusResponse>> statuses) {
-        return statuses.stream()
-                .allMatch(status -> status.isPresent()
-                        && UnfinishedUpgradeWarning.of(List.of(status)).isEmpty());
     }
 
     private static List<Integer> ports(LocalSite site, int count) throws IOException {

@@ -12,13 +12,10 @@ class UnfinishedUpgradeWarningTest {
     private static final String BEHIND = "n1 (a, runs 0.3.0)";
 
     @Test
-    void note_beforeTheFinish_namesOnlyWhatTheClusterLacks() {
-        assertThat(UnfinishedUpgradeWarning.of(all(member("0.4.0", 2, 4))))
-                .contains("can still go back", "exactly-once");
-        assertThat(UnfinishedUpgradeWarning.of(all(member("0.4.0", 3, 4))))
-                .contains("feature level 3, all members know 4", "can still go back", "\"kv upgrade finish\"")
-                .doesNotContain("exactly-once");
-        assertThat(UnfinishedUpgradeWarning.of(all(member("0.4.0", 4, 4)))).isEmpty();
+    void note_beforeTheFinish_saysHowToFinish() {
+        assertThat(UnfinishedUpgradeWarning.of(all(member("0.9.0", 6, 7))))
+                .contains("feature level 6, all members know 7", "can still go back", "\"kv upgrade finish\"");
+        assertThat(UnfinishedUpgradeWarning.of(all(member("0.9.0", 7, 7)))).isEmpty();
     }
 
     @Test

@@ -2,9 +2,7 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.api.ClusterGrpc;
@@ -30,16 +28,10 @@ import io.lockstep.node.KvNode;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.state.apply.FeatureLevel;
-import io.lockstep.proto.share.ChangeShareRequest;
-import io.lockstep.proto.share.Join;
-import io.lockstep.proto.share.Peer;
-import io.lockstep.proto.share.SharesGrpc;
 import io.lockstep.proto.write.BatchRequest;
 import io.lockstep.proto.write.BatchResponse;
 import io.lockstep.proto.write.TicketRequest;
 import io.lockstep.proto.write.WritesGrpc;
-import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +40,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -57,10 +48,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The way of {@link UpgradeTest} in seconds: members of both versions in one JVM, under less load. Every operation is judged as under faults.
@@ -70,13 +58,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class MixedVersionsTest {
     private static final String HOST = "127.0.0.1";
     private static final String TODAY = "today";
+    private static final String RELEASED = Release.LATEST.version;
     private static final String NOT_YET = "needs newer software on every member";
     private static final int MEMBERS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final long PAUSE_MICROS = 30_000;
     private static final Duration ELECTION = Duration.ofSeconds(2);
-    /** To add a member at such an address needs the second feature level. */
-    private static final String IPV6 = "http://[::1]:1";
 
     @TempDir
     Path temp;
@@ -115,29 +102,16 @@ final class MixedVersionsTest {
     }
 
     @Test
-    void members_ofTheLatestRelease_areUpgradedAndGoBack() throws Exception {
-        members_upgradedAndBackAndAgain_holdTheSameAtEachStep(Release.LATEST);
-    }
-
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    @ParameterizedTest
-    @MethodSource("io.lockstep.jepsen.run.Release#older")
-    void members_upgradedAndBackAndAgain_holdTheSameAtEachStep(Release release) throws Exception {
-        prepare(release);
-        for (int member = 0; member < MEMBERS; member++) {
-            start(member, release.version);
-        }
-        // The cluster uses all that its release has.
-        until(() -> useNewestLevel(0));
+    void members_upgradedAndBackAndAgain_holdTheSameAtEachStep() throws Exception {
+        startReleased();
         long originNanos = System.nanoTime();
         List<Thread> clients = startClients();
         compare();
-        Runnable retry = release.featureLevel >= FeatureLevel.TIMELINES ? grantOnce() : () -> {};
-        for (String version : List.of(TODAY, release.version, TODAY)) {
+        Runnable retry = grantOnce();
+        for (String version : List.of(TODAY, RELEASED, TODAY)) {
             for (int member = 0; member < MEMBERS; member++) {
-                if (version.equals(TODAY) && member > 0 && release.lacksALevel()) {
-                    assertNewLevelsAreRefused(release);
+                if (version.equals(TODAY) && member > 0) {
+                    assertThatThrownBy(() -> useNewestLevel(0)).hasMessageContaining(NOT_YET);
                 }
                 nodes[member].close();
                 start(member, version);
@@ -145,21 +119,20 @@ final class MixedVersionsTest {
                 retry.run();
             }
         }
-        if (release.featureLevel < FeatureLevel.MOVES) {
-            assertThatThrownBy(() -> addPeerUrl(0)).hasMessageContaining("run kv upgrade finish");
-        }
-        // The last one may not have said yet what it can execute.
-        until(() -> useNewestLevel(0));
-        addPeerUrl(0);
+        // Both versions execute a change that either one has proposed.
         nodes[0].close();
-        if (release.lacksALevel()) {
-            assertThatThrownBy(() -> start(0, release.version)).hasMessageContaining(release.refusal);
-        }
-        start(0, release.lacksALevel() ? TODAY : release.version);
+        start(0, RELEASED);
         compare();
-        // Unless the release lacks a level, both versions now execute a change that either one has proposed.
         addPeerUrl(0);
         addPeerUrl(1);
+        nodes[0].close();
+        start(0, TODAY);
+        // The last one may not have said yet what it can execute.
+        until(() -> useNewestLevel(0));
+        nodes[0].close();
+        assertThatThrownBy(() -> start(0, RELEASED)).hasMessageContaining(Release.REFUSAL);
+        start(0, TODAY);
+        compare();
         retry.run();
         over = true;
         for (Thread client : clients) {
@@ -206,35 +179,28 @@ final class MixedVersionsTest {
         }
     }
 
-    private void prepare(Release release) throws IOException {
-        released = release.classes();
+    private void startReleased() throws Exception {
+        released = Release.LATEST.classes();
         for (int member = 0; member < MEMBERS; member++) {
             peers.put("m" + member, "http://" + HOST + ":" + TestPortAllocator.take());
             clientPorts.add(TestPortAllocator.take());
         }
+        for (int member = 0; member < MEMBERS; member++) {
+            start(member, RELEASED);
+        }
+        AdminClient admin = new AdminClient(HOST + ":" + clientPorts.get(0), AdminClient.TIMEOUT);
+        until(() -> admin.ask(client -> client.sites().finishUpgrade()) != null);
+        compare();
     }
 
     @Test
     void deletions_aroundTheBoundOfACommand_haveTheSameOutcomeInBothVersions() throws Exception {
-        assertSameOutcomeOfDeletions(Release.LATEST);
-    }
-
-    /** Release 0.6.0 is the last one that executes a large deletion in one piece. */
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    @Test
-    void deletions_aroundTheBoundOfACommand_haveTheSameOutcomeInOnePiece() throws Exception {
-        assertSameOutcomeOfDeletions(Release.V0_6_0);
-    }
-
-    private void assertSameOutcomeOfDeletions(Release release) throws Exception {
-        prepare(release);
-        for (int member = 0; member < MEMBERS; member++) {
-            start(member, member == 0 ? release.version : TODAY);
+        startReleased();
+        for (int member = 1; member < MEMBERS; member++) {
+            nodes[member].close();
+            start(member, TODAY);
+            compare();
         }
-        // A leader of today would wait for its own level, which the release may lack.
-        AdminClient admin = new AdminClient(HOST + ":" + clientPorts.get(0), AdminClient.TIMEOUT);
-        until(() -> admin.ask(client -> client.sites().finishUpgrade()) != null);
         try (BoundaryDeletions deletions = new BoundaryDeletions(HOST, clientPorts)) {
             deletions.fillToBound(1);
             assertThat(deletions.errorsAfterPuts()).containsOnly(KvError.COMMAND_CHANGES_TOO_MUCH.text());
@@ -318,20 +284,8 @@ final class MixedVersionsTest {
         }
     }
 
-    /** The first member runs today's version, and another one the release. */
-    private void assertNewLevelsAreRefused(Release release) {
-        assertThatThrownBy(() -> useNewestLevel(0)).hasMessageContaining(NOT_YET);
-        if (release.featureLevel < 3) {
-            assertThatThrownBy(this::sharePrefix).hasMessageContaining(NOT_YET);
-        }
-        if (release.featureLevel < 2) {
-            assertThat(refusalOfAnIpv6Member()).hasMessageContaining(NOT_YET);
-        }
-    }
-
     /**
-     * Asks this member to give the first one in the list another peer URL, and checks that all members list it. This
-     * needs feature level 6, and must not raise the level by itself.
+     * Asks this member to give the first one in the list another peer URL, and checks that all members list it.
      */
     private void addPeerUrl(int proposer) {
         Member first = firstListedBy(proposer);
@@ -352,27 +306,6 @@ final class MixedVersionsTest {
         return withChannel(
                         member, channel -> ClusterGrpc.newBlockingStub(channel).memberList(request))
                 .getMembers(0);
-    }
-
-    private void sharePrefix() {
-        Peer.Builder peer = Peer.newBuilder().setSite("b").addEndpoints(HOST + ":" + clientPorts.get(1));
-        SharesGrpc.newBlockingStub(((KvNode) nodes[0]).channel())
-                .change(ChangeShareRequest.newBuilder()
-                        .setPrefix(ByteString.copyFromUtf8("carts/"))
-                        .setJoin(Join.newBuilder().setSite("a").addPeers(peer))
-                        .build());
-    }
-
-    /** A member refuses any addition as "unhealthy" until it has connected again to the one that was restarted. */
-    private Throwable refusalOfAnIpv6Member() {
-        AtomicReference<Throwable> refusal = new AtomicReference<>();
-        AdminClient admin = new AdminClient(HOST + ":" + clientPorts.get(0), AdminClient.TIMEOUT);
-        until(() -> {
-            refusal.set(catchThrowable(
-                    () -> admin.ask(client -> client.cluster().add(List.of(IPV6), false))));
-            return !String.valueOf(refusal.get()).contains("unhealthy cluster");
-        });
-        return refusal.get();
     }
 
     /** Each member takes a write, and all hold the same at the newest revision that each of them has. */

@@ -25,6 +25,11 @@ public final class NewestFeatureLevelDecorator implements FaultInjectionDecorato
             }
 
             @Override
+            public int bootstrapLevel() {
+                return levels.bootstrapLevel();
+            }
+
+            @Override
             public int neededBy(CommandOrBuilder command) {
                 return command.getDeleteRange().getKey().equals(key)
                         ? FeatureLevel.SUPPORTED

@@ -27,10 +27,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One client of today lives through an upgrade from a release, the way back, and the upgrade again. */
+/** One client of today lives through an upgrade from the latest release, the way back, and the upgrade again. */
 @Tag("full")
 @Timeout(400)
 final class NumberedUpgradeTest {
@@ -61,19 +60,7 @@ final class NumberedUpgradeTest {
 
     @Test
     void client_throughAnUpgradeFromTheLatestReleaseAndBack_numbersEachWrite() throws Exception {
-        assertEachWriteIsNumbered(Release.LATEST);
-    }
-
-    /** Release 0.7.0 lacks a level, so its members can only come back if the client has not raised the level. */
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    @Test
-    void client_throughAnUpgradeFromALowerLevelAndBack_numbersEachWriteAndRaisesNoLevel() throws Exception {
-        assertEachWriteIsNumbered(Release.V0_7_0);
-    }
-
-    private void assertEachWriteIsNumbered(Release release) throws Exception {
-        startAll(release);
+        startAll();
         try (KvClient client = connect()) {
             MixedVersionsTest.until(() -> client.sites().finishUpgrade().join() != null);
             upgradeAndGoBackAndUpgrade(client);
@@ -81,50 +68,8 @@ final class NumberedUpgradeTest {
         }
     }
 
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    @Test
-    void client_throughAnUpgradeAndBack_worksAndNumbersOnlyAfterTheFinish() throws Exception {
-        startAll(Release.V0_2_0);
-        try (KvClient client = connect()) {
-            upgradeAndGoBackAndUpgrade(client);
-            assertThat(methods).contains("Ticket", "Put").doesNotContain("Batch");
-            MixedVersionsTest.until(() -> client.sites().finishUpgrade().join() != null);
-            MixedVersionsTest.until(() -> {
-                use(client);
-                return methods.contains("Batch");
-            });
-            methods.clear();
-            use(client);
-            assertThat(methods).doesNotContain("Put", "Txn", "LeaseGrant");
-        }
-    }
-
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    @Test
-    void addWithATtl_atTheThirdReleaseAndBeforeTheFinish_expiresAndRaisesNoLevel() throws Exception {
-        released = Release.V0_3_0.classes();
-        peers.put("m0", "http://127.0.0.1:" + TestPortAllocator.take());
-        endpoints.add("http://127.0.0.1:" + TestPortAllocator.take());
-        for (boolean today : List.of(false, true, false)) {
-            start(0, today);
-            try (KvClient client = connect()) {
-                use(client);
-                String key = "window-" + sum;
-
-                assertThat(client.keys().add(key, 2, Duration.ofHours(1))).isEqualTo(2);
-
-                assertThat(client.keys().read(key).first().orElseThrow().lease())
-                        .isNotZero();
-            }
-            nodes[0].close();
-            nodes[0] = null;
-        }
-    }
-
-    private void startAll(Release release) throws Exception {
-        released = release.classes();
+    private void startAll() throws Exception {
+        released = Release.LATEST.classes();
         for (int member = 0; member < MEMBERS; member++) {
             peers.put("m" + member, "http://127.0.0.1:" + TestPortAllocator.take());
             endpoints.add("http://127.0.0.1:" + TestPortAllocator.take());
@@ -165,7 +110,7 @@ final class NumberedUpgradeTest {
                 .build();
     }
 
-    /** The value is large enough for a file of its own in the log, which 0.2.0 could not read. */
+    /** The value is large enough to be stored apart from its key. */
     private void use(KvClient client) {
         for (Endpoint member : client.endpoints()) {
             MixedVersionsTest.until(() -> client.raw()

@@ -18,72 +18,36 @@ import java.util.stream.Stream;
  * first time. If it can't be built, the test is skipped, loudly; in CI that is a failure.
  */
 enum Release {
-    V0_1_0("0.1.0", "03def75", 1, "has format " + (FeatureLevel.SUPPORTED + 1) + ", this software reads format 2"),
-    V0_2_0(
-            "0.2.0",
-            "75af710",
-            2,
-            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 3"),
-    V0_3_0(
-            "0.3.0",
-            "1d1bc3a",
-            3,
-            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 4"),
-    V0_4_0(
-            "0.4.0",
-            "1024845",
-            4,
-            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 5"),
-    V0_5_0(
-            "0.5.0",
-            "99c97de",
-            4,
-            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 5"),
-    V0_6_0(
-            "0.6.0",
-            "ffa0031",
-            4,
-            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 5"),
-    V0_7_0(
-            "0.7.0",
-            "b35720a",
-            5,
-            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 6"),
-    V0_8_0(
-            "0.8.0",
-            "90336de",
-            6,
-            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 7");
+    V0_1_0("0.1.0", "03def75"),
+    V0_2_0("0.2.0", "75af710"),
+    V0_3_0("0.3.0", "1d1bc3a"),
+    V0_4_0("0.4.0", "1024845"),
+    V0_5_0("0.5.0", "99c97de"),
+    V0_6_0("0.6.0", "ffa0031"),
+    V0_7_0("0.7.0", "b35720a"),
+    V0_8_0("0.8.0", "90336de");
 
-    /** The profile "full" upgrades running members from this release. Upgrades from the others have the tag "soak". */
+    /** Running members are upgraded from this release, whose feature level is today's floor. The others need a full stop. */
     static final Release LATEST = V0_8_0;
 
-    /** See {@link NewestFeatureLevelDecorator}. Release 0.2.0 has the same switch built in, and the others ignore it. */
+    /** What a node of {@link #LATEST} says of data at today's feature level. */
+    static final String REFUSAL = "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format";
+
+    /** See {@link NewestFeatureLevelDecorator}. */
     static final String NEWEST_KEY_PROPERTY = "lockstep.test.newest-level-key";
     /** It never exists, so that no checker wonders. */
     static final String NEWEST_KEY = "newest";
 
     final String version;
-    final int featureLevel;
-    /** What its node says of data at today's feature level, if it {@link #lacksALevel}. */
-    final String refusal;
-
     final String commit;
 
-    Release(String version, String commit, int featureLevel, String refusal) {
+    Release(String version, String commit) {
         this.version = version;
         this.commit = commit;
-        this.featureLevel = featureLevel;
-        this.refusal = refusal;
     }
 
     static List<Release> older() {
         return Stream.of(values()).filter(release -> release != LATEST).toList();
-    }
-
-    /** Whether today's feature level is higher. Otherwise a member can go back at any time. */
-    boolean lacksALevel() {
-        return featureLevel < FeatureLevel.SUPPORTED;
     }
 
     /** For nodes that are processes. */

@@ -3,10 +3,7 @@ package io.lockstep.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
-import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.client.Conflict;
-import io.lockstep.client.PutOptions;
 import io.lockstep.client.ShareOptions;
 import io.lockstep.client.SharedPrefix;
 import io.lockstep.client.SiteStatus;
@@ -29,17 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sites of a release and of today work together, and are upgraded one at a time. A client writes to each of them throughout. */
+/** Sites of the latest release and of today work together, and are upgraded one at a time. A client writes to each of them throughout. */
 @Tag("full")
 @Timeout(400)
 final class SitesUpgradeTest {
@@ -47,8 +40,6 @@ final class SitesUpgradeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int MEMBERS = 3;
     private static final int WRITES_A_STEP = 10;
-    /** A leading site asks the others once a second, so these writes outlast two such rounds. */
-    private static final int WRITES_OF_TWO_ROUNDS = 2_500 / UpgradedSite.PAUSE_MILLIS;
 
     @TempDir
     Path temp;
@@ -68,19 +59,11 @@ final class SitesUpgradeTest {
     }
 
     @Test
-    void sites_ofTheLatestRelease_areUpgradedOneAtATime() throws Exception {
-        sites_upgradedOneAtATime_loseNoWriteAndGetTimelines(Release.LATEST);
-    }
-
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    @ParameterizedTest
-    @MethodSource("olderWithStandbys")
-    void sites_upgradedOneAtATime_loseNoWriteAndGetTimelines(Release release) throws Exception {
-        startSourceAndStandby(release);
+    void sites_upgradedOneAtATime_loseNoWrite() throws Exception {
+        startSourceAndStandby();
         b.runToday();
         assertFollows(b, a);
-        assertThat(b.featureLevel()).isLessThanOrEqualTo(release.featureLevel);
+        assertThat(b.featureLevel()).isEqualTo(FeatureLevel.FLOOR);
         b.runRelease(released);
         assertFollows(b, a);
 
@@ -91,8 +74,7 @@ final class SitesUpgradeTest {
         a.runToday();
         assertFollows(a, b);
         switchTo(a, b);
-        assertThat(List.of(a.featureLevel(), b.featureLevel()))
-                .allMatch(level -> level <= Math.max(FeatureLevel.TIMELINES, release.featureLevel));
+        assertThat(List.of(a.featureLevel(), b.featureLevel())).containsOnly(FeatureLevel.FLOOR);
 
         a.finishUpgrade();
         assertFollows(b, a);
@@ -104,16 +86,8 @@ final class SitesUpgradeTest {
     }
 
     @Test
-    void members_ofTheLatestRelease_keepTheirStandbyAndPeer() throws Exception {
-        members_upgradedAndBackAndForGood_keepTheirReleasedStandbyAndPeer(Release.LATEST);
-    }
-
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    @ParameterizedTest
-    @MethodSource("olderWithSharing")
-    void members_upgradedAndBackAndForGood_keepTheirReleasedStandbyAndPeer(Release release) throws Exception {
-        startSource(release, MEMBERS);
+    void members_upgradedAndBackAndForGood_keepTheirReleasedStandbyAndPeer() throws Exception {
+        startSource(MEMBERS);
         UpgradedSite peer = site("c", 1);
         peer.runRelease(released);
         List<Conflict> conflicts = shareWithAConflict(peer);
@@ -129,15 +103,14 @@ final class SitesUpgradeTest {
                     a.runRelease(released, member);
                 }
                 assertFollowsAndShares(peer);
-                assertThat(a.featureLevel()).isEqualTo(release.featureLevel);
+                assertThat(a.featureLevel()).isEqualTo(FeatureLevel.FLOOR);
             }
         }
         a.finishUpgrade();
         assertFollowsAndShares(peer);
         assertThat(a.featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
-        if (release.lacksALevel()) {
-            assertThatThrownBy(() -> a.runRelease(released, 0)).hasMessageContaining(release.refusal);
-        }
+
+        assertThatThrownBy(() -> a.runRelease(released, 0)).hasMessageContaining(Release.REFUSAL);
         // One of these restarts ends the leader's term, so the released sites also meet a term of the new level.
         for (int member = 0; member < MEMBERS; member++) {
             a.runToday(member);
@@ -153,16 +126,8 @@ final class SitesUpgradeTest {
     }
 
     @Test
-    void source_ofTheLatestRelease_switchesWithANewStandby() throws Exception {
-        newStandby_ofAReleasedSource_takesOverAndHandsBack(Release.LATEST);
-    }
-
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    @ParameterizedTest
-    @MethodSource("olderWithSharing")
-    void newStandby_ofAReleasedSource_takesOverAndHandsBack(Release release) throws Exception {
-        startSource(release, 1);
+    void newStandby_ofAReleasedSource_takesOverAndHandsBack() throws Exception {
+        startSource(1);
         a.client.keys().put(PREFIX + "before", "v");
         b.runToday();
         MixedVersionsTest.until(() -> b.featureLevel() == FeatureLevel.SUPPORTED);
@@ -176,63 +141,15 @@ final class SitesUpgradeTest {
         assertFollows(b, a);
     }
 
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @Test
-    void upgradedStandby_meetsChangesThatLevelThreeHandles_keepsTheWayBackUntilItFinishes() throws Exception {
-        startSourceAndStandby(Release.V0_2_0);
-        b.runToday();
-        a.stopWriter();
-        ByteString key = ByteString.copyFromUtf8("leased");
-        for (int ttl : List.of(600, 900)) {
-            a.client.leases().grant(ttl, 7).join();
-            a.client.keys().async().put(key, key, PutOptions.DEFAULT.lease(7)).join();
-            a.client.keys().async().put(key, key, PutOptions.DEFAULT).join();
-            b.awaitReads();
-            a.client.leases().revoke(7).join();
-        }
-        for (int i = 0; i < 9; i++) {
-            a.client
-                    .keys()
-                    .async()
-                    .put("large/" + i + "x".repeat(1_000_000), "")
-                    .join();
-        }
-
-        long large = a.client
-                .raw()
-                .delete(DeleteRangeRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("large/"))
-                        .setRangeEnd(ByteString.copyFromUtf8("large0"))
-                        .build())
-                .join()
-                .getHeader()
-                .getRevision();
-
-        MixedVersionsTest.until(() ->
-                b.status().link().flatMap(SiteStatus.Link::problem).orElse("").contains("larger than 8 MiB"));
-        assertThat(b.featureLevel()).isLessThanOrEqualTo(Release.V0_2_0.featureLevel);
-        b.finishUpgrade();
-        MixedVersionsTest.until(() -> b.status().revision() == large);
-    }
-
-    @Test
-    void primary_ofTheLatestRelease_refusesWritesAfterAPromotion() throws Exception {
-        releasedPrimary_returnsAfterPromotionOfUpgradedStandby_refusesWrites(Release.LATEST);
-    }
-
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
-    @ParameterizedTest
-    @MethodSource("olderWithStandbys")
-    void releasedPrimary_returnsAfterPromotionOfUpgradedStandby_refusesWrites(Release release) throws Exception {
-        startSourceAndStandby(release);
+    void releasedPrimary_returnsAfterPromotionOfUpgradedStandby_refusesWrites() throws Exception {
+        startSourceAndStandby();
         b.runToday();
         assertFollows(b, a);
         a.stop();
         b.sites().promote(false).join();
         b.awaitWrites(WRITES_A_STEP);
-        assertThat(b.featureLevel()).isEqualTo(Math.max(FeatureLevel.TIMELINES, release.featureLevel));
+        assertThat(b.featureLevel()).isEqualTo(FeatureLevel.FLOOR);
         int before = a.acknowledged.size();
 
         a.runRelease(released);
@@ -244,43 +161,50 @@ final class SitesUpgradeTest {
         b.awaitWrites(WRITES_A_STEP);
     }
 
-    @Tag("soak")
-    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
+    /** Data of the first release stays at level 1 while the latest release runs it. */
     @Test
-    void releasedPrimary_returnsAfterDetachOfUpgradedStandby_acceptsWrites() throws Exception {
-        startSourceAndStandby(Release.V0_2_0);
-        b.runToday();
-        assertFollows(b, a);
-        a.stop();
-        b.sites().detach().join();
-
+    void source_belowTheFloor_isRefusedUntilItsUpgradeIsFinished() throws Exception {
+        released = Release.LATEST.classes();
+        open.push(released);
+        URLClassLoader first = Release.V0_1_0.classes();
+        open.push(first);
+        a = site("a", 1);
+        b = site("b", 1);
+        a.runRelease(first, 0);
+        a.awaitReads();
         a.runRelease(released);
+        b.runRelease(released);
+        follow();
 
-        a.awaitWrites(WRITES_OF_TWO_ROUNDS);
-        b.awaitWrites(WRITES_A_STEP);
-        assertThat(List.of(a.status().role(), b.status().role())).containsOnly(Role.LEADS);
+        b.runToday();
+
+        String advice = "kv upgrade finish --endpoints";
+        MixedVersionsTest.until(() ->
+                b.status().link().flatMap(SiteStatus.Link::problem).orElse("").contains(advice));
+        long revision = b.status().revision();
+        a.awaitWrites(WRITES_A_STEP);
+        assertThat(b.status().revision()).isEqualTo(revision);
+        assertThatThrownBy(() -> b.sites().follow(a.client.endpoints(), false).join())
+                .hasMessageContaining("is below feature level");
+
+        a.finishUpgrade();
+        assertFollows(b, a);
+        switchTo(b, a);
     }
 
-    static Stream<Release> olderWithStandbys() {
-        return Release.older().stream().filter(release -> release.featureLevel >= 2);
-    }
-
-    static Stream<Release> olderWithSharing() {
-        return Release.older().stream().filter(release -> release.featureLevel >= 3);
-    }
-
-    private void startSourceAndStandby(Release release) throws Exception {
-        startSource(release, 1);
+    private void startSourceAndStandby() throws Exception {
+        startSource(1);
         b.runRelease(released);
         follow();
     }
 
-    private void startSource(Release release, int members) throws Exception {
-        released = release.classes();
+    private void startSource(int members) throws Exception {
+        released = Release.LATEST.classes();
         open.push(released);
         a = site("a", members);
         b = site("b", 1);
         a.runRelease(released);
+        a.finishUpgrade();
     }
 
     private UpgradedSite site(String name, int members) throws IOException {

@@ -32,11 +32,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A cluster of a release is upgraded member by member under load, goes back, and is upgraded again, for good. Every operation is judged
+ * A cluster of the latest release is upgraded member by member under load, goes back, and is upgraded again, for good. Every operation is judged
  * as under faults, and members of both versions must hold the same at each step. After each step the leader is killed.
  */
 @Tag("soak")
@@ -55,13 +53,8 @@ final class UpgradeTest {
     private final String[] versions = new String[3];
 
     @Test
-    void latestRelease_upgradedUnderLoad_keepsItsPromises() throws IOException {
-        cluster_upgradedUnderLoadAndBackAndAgain_keepsItsPromises(Release.LATEST);
-    }
-
-    @ParameterizedTest
-    @MethodSource("io.lockstep.jepsen.run.Release#older")
-    void cluster_upgradedUnderLoadAndBackAndAgain_keepsItsPromises(Release release) throws IOException {
+    void latestRelease_upgradedUnderLoadAndBackAndAgain_keepsItsPromises() throws IOException {
+        Release release = Release.LATEST;
         Arrays.fill(versions, release.version);
         ServerKind released = release.server(JVM_FLAGS);
         MachineRequirements.require(MachineCapability.HOSTS);
@@ -86,14 +79,12 @@ final class UpgradeTest {
                     cluster.nodes().forEach(node -> change(cluster, node, release.version, released));
                     for (int node : cluster.nodes()) {
                         change(cluster, node, "today", today);
-                        if (node < cluster.size() && release.lacksALevel()) {
+                        if (node < cluster.size()) {
                             assertThatThrownBy(() -> useNewest(cluster, node)).hasMessageContaining(NOT_YET);
                         }
                     }
                     useNewest(cluster, 1);
-                    if (release.lacksALevel()) {
-                        refusesToGoBack(cluster, released, release.refusal, today);
-                    }
+                    refusesToGoBack(cluster, released, today);
                 },
                 System.out::println);
         System.out.println(table(stages, runResult.history()) + TextReport.of(runResult));
@@ -164,7 +155,7 @@ final class UpgradeTest {
         }
     }
 
-    private void refusesToGoBack(Cluster cluster, ServerKind released, String refusal, ServerKind today) {
+    private void refusesToGoBack(Cluster cluster, ServerKind released, ServerKind today) {
         int node = 1;
         assertThat(cluster.stop(List.of(node)).messages()).isEmpty();
         cluster.setServer(node, released);
@@ -177,7 +168,7 @@ final class UpgradeTest {
             }
             assertThat(cluster.isAlive(node)).isFalse();
             List<String> lines = Files.readAllLines(cluster.log(node), StandardCharsets.ISO_8859_1);
-            assertThat(lines.get(lines.size() - 1)).contains(refusal);
+            assertThat(lines.get(lines.size() - 1)).contains(Release.REFUSAL);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** A cluster whose members each run a release or today's version, with a client that keeps writing new keys to it. */
 final class UpgradedSite implements AutoCloseable {
     static final String PREFIX = "k/";
-    static final int PAUSE_MILLIS = 20;
+    private static final int PAUSE_MILLIS = 20;
 
     private static final String HOST = "127.0.0.1";
     private static final Duration ELECTION = Duration.ofSeconds(1);
@@ -74,8 +74,8 @@ final class UpgradedSite implements AutoCloseable {
 
     void runRelease(ClassLoader released, int member) throws Exception {
         stop(member);
-        nodes[member] = ReleasedNode.start(
-                released, folder.resolve(name + member), name + member, peers, urls.get(member), ELECTION);
+        nodes[member] =
+                ReleasedNode.start(released, directory(member), name + member, peers, urls.get(member), ELECTION);
     }
 
     void runToday() throws Exception {
@@ -87,7 +87,7 @@ final class UpgradedSite implements AutoCloseable {
 
     void runToday(int member) throws Exception {
         stop(member);
-        nodes[member] = KvNode.start(NodeConfig.embedded(folder.resolve(name + member))
+        nodes[member] = KvNode.start(NodeConfig.embedded(directory(member))
                 .memberOf(name + member, peers, ReleasedNode.TOKEN)
                 .clientUrls(urls.get(member))
                 .timing(ELECTION.dividedBy(10), ELECTION)
@@ -114,9 +114,18 @@ final class UpgradedSite implements AutoCloseable {
         }
     }
 
-    private void stop(int member) throws Exception {
+    void stop(int member) throws Exception {
         nodes[member].close();
         nodes[member] = STOPPED;
+    }
+
+    Path directory(int member) {
+        return folder.resolve(name + member);
+    }
+
+    /** The peer URL of each member, by name. */
+    Map<String, String> peers() {
+        return new LinkedHashMap<>(peers);
     }
 
     Sites sites() {

@@ -105,10 +105,8 @@ public enum KvError {
             Code.UNAVAILABLE,
             "lockstep: voters change one at a time, and one is still joining or leaving:"
                     + " wait until it has caught up, or remove the one that joins"),
-    PEER_URL_FIXED(
-            Code.FAILED_PRECONDITION,
-            "lockstep: a member needs feature level 6 to change its peer address or to have several: once all members run"
-                    + " 0.8.0 or newer, run kv upgrade finish and try again"),
+    /** Only stored commands below feature level 6 are rejected with this. */
+    PEER_URL_FIXED(Code.FAILED_PRECONDITION, "lockstep: the update can't move a member that has started"),
     MEMBER_CLAIMED(
             Code.FAILED_PRECONDITION,
             "lockstep: the member has started before with another data directory:"
@@ -153,10 +151,6 @@ public enum KvError {
     /** The message adds what the write would have done, and what to do instead. */
     SHARED_WRITE_REFUSED(Code.INVALID_ARGUMENT, "lockstep: not possible below a shared prefix"),
 
-    /** The code is that of a server without these calls, since clients do the same in both cases. */
-    UPGRADE_UNFINISHED(
-            Code.UNIMPLEMENTED,
-            "lockstep: request ids, add and ttl need feature level 3: once all members run the new version, run kv upgrade finish"),
     /** The message adds the cause. */
     NOT_EXPORTABLE(Code.FAILED_PRECONDITION, "lockstep: the data can't be saved in etcd's format"),
     /** The message adds the cause. After Unavailable, etcdctl would ask the same member again for ever. */
@@ -186,9 +180,6 @@ public enum KvError {
     BOUNDS_CROSSED(Code.INVALID_ARGUMENT, "lockstep: min must not be above max"),
     TTL_INVALID(Code.INVALID_ARGUMENT, "lockstep: ttl must be positive, and excludes lease and ignore_lease"),
     ADD_TTL_TOO_SHORT(Code.INVALID_ARGUMENT, "lockstep: the ttl of an add is below the cluster's minimum"),
-    ADD_TTL_UNFINISHED(
-            Code.FAILED_PRECONDITION,
-            "lockstep: add with a ttl needs feature level 4: once all members run the new version, run kv upgrade finish"),
     TTL_IN_TXN(
             Code.INVALID_ARGUMENT,
             "lockstep: a put in a transaction can't have a ttl: grant a lease, and attach the key to it"),

@@ -9,11 +9,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Submits commands to the replicated log. Any thread may call, and no method blocks. */
 public interface CommandSubmitter {
-    /**
-     * Whether all members can execute commands of this feature level. Until they can, {@link #propose} rejects such
-     * commands, so callers should propose an older form if there is one.
-     */
-    boolean allSupport(int featureLevel);
 
     /**
      * Refuses a command that this site does not accept in its role. Callers ask before they check the quota or wait for

@@ -68,8 +68,8 @@ public interface SiteRoleOperations {
 
     SetSite finishUpgrade();
 
-    /** Gives a new or restored cluster its timeline now, instead of a moment later. Does nothing in any other cluster. */
-    CompletableFuture<?> beginTimeline();
+    /** Catches up with the leader. If this site leads and still lacks a timeline, gives it one now instead of a moment later. */
+    CompletableFuture<?> beginTimeline(long deadlineNanos);
 
     CompletableFuture<SetSite> register(RegisterSiteRequest request);
 

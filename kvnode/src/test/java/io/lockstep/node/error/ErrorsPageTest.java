@@ -236,16 +236,13 @@ final class ErrorsPageTest {
                             + " with a different data directory",
                     KvError.NOT_A_LEARNER,
                     KvError.BAD_LEADER_TRANSFEREE,
-                    KvError.MEMBER_CLAIMED),
+                    KvError.MEMBER_CLAIMED,
+                    KvError.PEER_URL_FIXED),
             row(
                     Retry.SAFE_AFTER_A_FIX,
-                    "A member still runs older software, or the [upgrade](../operate/upgrading.md) has not been"
-                            + " completed with `kv upgrade finish`",
+                    "A member still runs older software, so complete the [upgrade](../operate/upgrading.md) first",
                     KvError.NOT_ALL_UPDATED,
-                    KvError.MEMBER_TOO_OLD,
-                    KvError.UPGRADE_UNFINISHED,
-                    KvError.ADD_TTL_UNFINISHED,
-                    KvError.PEER_URL_FIXED),
+                    KvError.MEMBER_TOO_OLD),
             row(
                     Retry.SAFE_AFTER_A_FIX,
                     "A node's data is corrupt, or a backup has found damaged files. Take the backup from another node,"

@@ -223,11 +223,6 @@ public final class FakeNode
     }
 
     @Override
-    public boolean allSupport(int featureLevel) {
-        return level.allows(featureLevel);
-    }
-
-    @Override
     public long authRevision() {
         return 0;
     }

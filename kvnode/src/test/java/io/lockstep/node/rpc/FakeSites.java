@@ -113,7 +113,7 @@ public final class FakeSites implements SiteRoleOperations {
     }
 
     @Override
-    public CompletableFuture<?> beginTimeline() {
+    public CompletableFuture<?> beginTimeline(long deadlineNanos) {
         return CompletableFuture.completedFuture(null);
     }
 }

@@ -44,8 +44,6 @@ public final class TourClusters implements FaultInjector, AutoCloseable {
             sites.add(InterruptibleWait.await(second));
         }
         requireOpen();
-        sites.forEach(
-                site -> TourStepRunner.awaitCondition("the sites can share a prefix", () -> finishesUpgrade(site)));
         ShareOptions options = ShareOptions.DEFAULT
                 .withRule(SharedPrefix.Rule.KEEP)
                 .withName("b")
@@ -61,12 +59,6 @@ public final class TourClusters implements FaultInjector, AutoCloseable {
         if (closing) {
             throw InterruptibleWait.interrupted();
         }
-    }
-
-    /** A new cluster sets its feature level just after it starts to serve. */
-    private static boolean finishesUpgrade(TourSite site) {
-        return InterruptibleWait.await(
-                site.client().sites().finishUpgrade().handle((status, failure) -> failure == null));
     }
 
     public List<String> addresses() {

@@ -8,7 +8,6 @@ import io.lockstep.node.archive.RetentionRound;
 import io.lockstep.node.archive.store.EncryptingStore;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.config.ArchiveSettings;
-import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.time.TimestampFormat;
 import java.io.IOException;
@@ -32,9 +31,6 @@ public final class Archiver implements AutoCloseable {
 
     /** How long a store may fail before the base in progress is given up, and how often the log repeats the failure. */
     private static final long LASTING_FAILURE_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    /** A new cluster needs a moment to reach its feature level, which is no problem to report. */
-    private static final long STARTING_MILLIS = 15_000;
 
     /** How long a leader that stops waits for its last segment. */
     private static final long CLOSING_MILLIS = 3_000;
@@ -211,12 +207,6 @@ public final class Archiver implements AutoCloseable {
     }
 
     private @Nullable LeaderRunWriter beginRun(long term) throws IOException {
-        if (source.state().level().inUse() < FeatureLevel.STAMPS) {
-            if (source.clock().wallMillis() - startedMillis < STARTING_MILLIS) {
-                return null;
-            }
-            throw new IOException("it needs feature level 4: update all members, and run \"kv upgrade finish\"");
-        }
         OptionalLong confirmed =
                 isClosing ? OptionalLong.of(source.clock().wallMillis()) : source.confirmLeadership(term);
         if (confirmed.isEmpty()) {

@@ -133,17 +133,16 @@ final class ComponentConfigs {
                 .withTruncationLagBytes(keepsLogShort(config) ? SHORT_LOG_MARGIN_BYTES : defaults.truncationLagBytes());
     }
 
-    static AuthenticationMethods authentication(
-            StartupContext context, JwtTokens.Issuers issuers, Supplier<MemberHeaps> heaps) {
+    static AuthenticationMethods authentication(StartupContext context, long clusterId, Supplier<MemberHeaps> heaps) {
         AuthSettings auth = context.config().auth();
         return new AuthenticationMethods(
-                tokens(auth, issuers, context.clock(), heaps),
+                tokens(auth, clusterId, context.clock(), heaps),
                 new PasswordHasher(auth.bcryptCost(), context.admission()),
                 auth.clientCertAuth());
     }
 
     private static AuthTokenProvider tokens(
-            AuthSettings auth, JwtTokens.Issuers issuers, MaintenanceClock clock, Supplier<MemberHeaps> heaps) {
+            AuthSettings auth, long clusterId, MaintenanceClock clock, Supplier<MemberHeaps> heaps) {
         TokenSettings tokens = auth.tokens();
         if (!tokens.enabled()) {
             return new NoTokens();
@@ -156,7 +155,7 @@ final class ComponentConfigs {
                     tokens.signMethod().get(),
                     tokens.publicKey().orElse(null),
                     tokens.privateKey().orElse(null));
-            return new JwtTokens(keys, tokens.ttl(), clock::wallMillis, issuers);
+            return new JwtTokens(keys, tokens.ttl(), clock::wallMillis, clusterId);
         } catch (IllegalArgumentException e) {
             throw new ConfigException("--auth-token: " + e.getMessage());
         }

@@ -31,12 +31,6 @@ import org.slf4j.LoggerFactory;
 final class JoinRequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(JoinRequestHandler.class);
 
-    /**
-     * The highest possible feature level: -1 read as unsigned. Members that run the first release reject a node's claim
-     * to a membership if its level is too low: see {@code state.apply.MemberCommands}.
-     */
-    private static final int ANY_LEVEL = -1;
-
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final StorageStage storage;
@@ -130,7 +124,6 @@ final class JoinRequestHandler {
                 .setIncarnation(member.getIncarnation())
                 .setClaimed(ClaimMember.newBuilder()
                         .setNonce(request.getNonce())
-                        .setMaxFeatureLevel(ANY_LEVEL)
                         .setExecutesLevel(Math.max(request.getMaxFeatureLevel(), FeatureLevel.FIRST)))
                 .build();
         return replication

@@ -87,11 +87,6 @@ record LocalStandbyAdapter(ReplicatedState state, ReplicationStage replication) 
     }
 
     @Override
-    public boolean hasFinishedUpgrade() {
-        return replication.localSiteContext.hasFinishedUpgrade();
-    }
-
-    @Override
     public CompletableFuture<SourceHeadRevision> verify(SourceClient source) {
         return new SourceHistoryVerifier(replication.localSiteContext, replication.site, replication.userCopier)
                 .verify(source);

@@ -10,7 +10,6 @@ import io.lockstep.node.raft.PeerMessenger;
 import io.lockstep.node.rpc.MemberListRelay;
 import io.lockstep.node.serve.propose.AccessChangeLog;
 import io.lockstep.node.state.apply.CommandResult;
-import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberList;
@@ -69,9 +68,6 @@ record MemberListRelayAdapter(NodeConfig config, StorageStage storage, Replicati
     }
 
     private CompletableFuture<CommandResult> update(long fromMemberId, Command command, long deadlineNanos) {
-        if (storage.level().inUse() < FeatureLevel.MOVES) {
-            throw new KvException.Rejected(KvError.PEER_URL_FIXED);
-        }
         return AccessChangeLog.byClient(
                 "a client of member " + Long.toHexString(fromMemberId)
                         + (command.getUser().isEmpty() ? "" : " as " + command.getUser()),

@@ -1,6 +1,5 @@
 package io.lockstep.node.boot.wiring;
 
-import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.loops.EventLoops;
@@ -40,6 +39,7 @@ import io.lockstep.node.site.role.SiteLeadershipGuard;
 import io.lockstep.node.site.role.SourceUserCopier;
 import io.lockstep.node.site.role.StandbyCapacity;
 import io.lockstep.node.site.source.RemoteSiteClients;
+import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.site.SiteRecord;
 import java.io.IOException;
@@ -88,7 +88,9 @@ final class ReplicationStage {
         site = parts.opened(new RemoteSiteClients(config.site(), clientLoops));
 
         groupAdapter = new RaftGroupAdapter(memberId, clock);
-        proposer = parts.opened(newProposer(config, storage, context.admission()));
+        BootstrapMarkerFile bootstrap =
+                BootstrapMarkerFile.of(storage.directory, storage.identity, storage.state.revision());
+        proposer = parts.opened(newProposer(context, storage, new Levels(storage, bootstrap.level())));
 
         double drift = config.maxClockDrift();
         StalenessBound bound = decorators.wrap(new StalenessBound(drift), (each, plain) -> each.bound(plain, drift));
@@ -102,13 +104,10 @@ final class ReplicationStage {
                 limits,
                 bound,
                 () -> context.admission().report("read_barrier", ClientId.NODE)));
-        BootstrapMarkerFile bootstrap =
-                BootstrapMarkerFile.of(storage.directory, storage.identity, storage.state.revision());
         LocalSiteContext.Setup siteSetup = new LocalSiteContext.Setup(
                 storage.identity.clusterId(),
                 config.site().lease(),
                 bootstrap.revision(),
-                bootstrap.level(),
                 storage::level,
                 clock,
                 new StandbyCapacity(storage.leaseClock::leases, () -> storage.heaps.get()),
@@ -157,15 +156,22 @@ final class ReplicationStage {
                 LeaseRenewerAdapter.minTtlSeconds(config.electionTimeout()));
     }
 
-    private Proposer newProposer(NodeConfig config, StorageStage storage, AdmissionControl admission) {
+    private record Levels(StorageStage storage, int bootstrapLevel) implements FeatureLevelGate {
+        @Override
+        public ClusterFeatureLevel cluster() {
+            return storage.level();
+        }
+    }
+
+    private Proposer newProposer(StartupContext context, StorageStage storage, FeatureLevelGate levels) {
         return new Proposer(
                 storage.identity.memberId(),
                 storage.bootId,
-                ProposerLimits.defaults(config.electionTimeout()),
+                ProposerLimits.defaults(context.config().electionTimeout()),
                 groupAdapter,
-                decorators.<FeatureLevelGate>wrap(storage::level, FaultInjectionDecorator::levels),
+                decorators.wrap(levels, FaultInjectionDecorator::levels),
                 storage.completionExecutors::forCurrentThread,
-                admission);
+                context.admission());
     }
 
     private RaftGroup startGroup(StartupContext context, StorageStage storage) throws RaftStartException {

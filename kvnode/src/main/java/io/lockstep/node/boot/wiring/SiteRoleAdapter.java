@@ -58,7 +58,7 @@ final class SiteRoleAdapter implements SiteRoleOperations {
     }
 
     void onTick(long nowNanos) {
-        timelineInitializer.onTick(nowNanos);
+        timelineInitializer.onTick();
         sourcePoller.onTick(nowNanos);
         follower.onTick(nowNanos);
     }
@@ -184,8 +184,8 @@ final class SiteRoleAdapter implements SiteRoleOperations {
     }
 
     @Override
-    public CompletableFuture<?> beginTimeline() {
-        return timelineInitializer.now();
+    public CompletableFuture<?> beginTimeline(long deadlineNanos) {
+        return replication.gate.awaitCluster(deadlineNanos).thenCompose(caughtUp -> timelineInitializer.now());
     }
 
     @Override

@@ -15,15 +15,14 @@ import io.lockstep.node.datadir.directory.NativeLibraries;
 import io.lockstep.node.datadir.directory.TwoStores;
 import io.lockstep.node.datadir.directory.UnfinishedRestore;
 import io.lockstep.node.datadir.identity.NodeIdentity;
+import io.lockstep.node.datadir.identity.RollingUpgradeCheck;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
-import io.lockstep.node.rpc.auth.JwtTokens;
 import io.lockstep.node.serve.expiry.LeaseClock;
 import io.lockstep.node.serve.upkeep.DataDisks;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
-import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.failure.ExceptionMessages;
@@ -74,15 +73,15 @@ final class StorageStage {
         UnfinishedRestore.requireNone(config.dataDirectory());
         TwoStores.refuse(config.dataDirectory());
         directory = parts.opened(DataDirectory.open(config.dataDirectory())).path();
-        guardAgainstEtcd();
         PortAvailabilityCheck.require(config);
         NativeLibraries.load(directory);
         PeerTlsMigrationCheck.check(config);
         tls.prepare();
+        RollingUpgradeCheck.check(config, tls.peer()); // before anything that an older release could trip over
+        guardAgainstEtcd();
         identity = NodeIdentity.of(config, tls.peer(), isLost);
         completionExecutors = parts.opened(new CompletionExecutors());
-        authentication = ComponentConfigs.authentication(
-                context, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), () -> heaps.get());
+        authentication = ComponentConfigs.authentication(context, identity.clusterId(), () -> heaps.get());
         parts.opened(authentication.passwords());
         watches = parts.opened(new WatchHub(ComponentConfigs.watches(config), this::view));
         events = new ApplyEventDispatcher(
@@ -122,10 +121,6 @@ final class StorageStage {
                     file,
                     directory);
         }
-    }
-
-    private boolean hasFirstRelease() {
-        return level().hasStartedWithout(FeatureLevel.FIRST + 1);
     }
 
     ClusterFeatureLevel level() {

@@ -11,12 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file that records that this member bootstrapped its cluster with release 0.3.0 or later. Such a cluster has no
- * older release to go back to, so it uses the feature level of that release from the start.
+ * A file that records that this member bootstrapped its cluster. Such a cluster has no older release to go back to, so
+ * it uses the feature level of the bootstrapping release from the start.
  *
- * @param revision the revision at that time; 0 if the member joined a running cluster, or if an older release
- *     bootstrapped the cluster
- * @param level the feature level of the release; 0 if the file does not say, as with release 0.3.0
+ * @param revision the revision at that time; 0 if there is no file, as at a member that joined a running cluster
+ * @param level the feature level of the release; 0 if there is no file, or if release 0.3.0 wrote it
  */
 public record BootstrapMarkerFile(long revision, int level) {
     /** Reads the file, after writing it if the member is new. Must be called before the Raft group starts. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -31,8 +32,8 @@ public record ClusterProber(List<PeerAddress> members, Optional<PeerTls> tls) {
 
     /** Returns whether any member reports that the cluster was bootstrapped without this data directory. */
     public boolean runsWithout(Path directory) throws IOException, RaftStartException {
-        // An older member treats the probe as a join request, and gives a final refusal if its cluster is running.
-        return ask(directory).stream().anyMatch(reply -> reply.getRunning() || !reply.getTryAgain());
+
+        return ask(directory).stream().anyMatch(JoinReply::getRunning);
     }
 
     List<JoinReply> ask(Path directory) throws IOException, RaftStartException {
@@ -44,8 +45,7 @@ public record ClusterProber(List<PeerAddress> members, Optional<PeerTls> tls) {
     }
 
     /**
-     * Returns the members that are running in this cluster, whether or not they have a majority. Members of older
-     * releases don't report this, and are left out.
+     * Returns the members that are running in this cluster, whether or not they have a majority.
      */
     public Map<PeerAddress, Standing> running(long clusterId) {
         List<JoinReply> replies = ask(JoinRequest.newBuilder().setProbe(true).build());
@@ -63,12 +63,21 @@ public record ClusterProber(List<PeerAddress> members, Optional<PeerTls> tls) {
      * request with a final refusal; the others ask the sender to retry.
      */
     public Optional<PeerAddress> withMajority(long clusterId) {
-        List<JoinReply> replies = ask(JoinRequest.getDefaultInstance());
+        return first(
+                JoinRequest.getDefaultInstance(), reply -> !reply.getTryAgain() && reply.getClusterId() == clusterId);
+    }
+
+    /** Returns a member that runs an older release than this one. */
+    public Optional<PeerAddress> withOlderRelease() {
+        return first(
+                JoinRequest.newBuilder().setProbe(true).build(),
+                reply -> reply.getProductVersion().equals(JoinClient.OLDER_RELEASE));
+    }
+
+    private Optional<PeerAddress> first(JoinRequest request, Predicate<JoinReply> matches) {
+        List<JoinReply> replies = ask(request);
         return IntStream.range(0, members.size())
-                .filter(i -> !replies.get(i).getTryAgain())
-                // An older member does not name its cluster.
-                .filter(i -> replies.get(i).getClusterId() == clusterId
-                        || replies.get(i).getClusterId() == 0)
+                .filter(i -> matches.test(replies.get(i)))
                 .mapToObj(members::get)
                 .findFirst();
     }

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends a join request to one member of a running cluster, asking the cluster to accept this node. The call blocks. */
 public final class JoinClient {
+    /** The product version in the reply of a member that names none. It is empty only if no member has replied. */
+    public static final String OLDER_RELEASE = "0.8.0 or older";
+
     private static final String HTTP_1_IN_HEX = HexFormat.of().formatHex("HTTP/".getBytes(StandardCharsets.US_ASCII));
 
     private JoinClient() {}
@@ -44,13 +47,16 @@ public final class JoinClient {
             return noAnswer(member, ExceptionMessages.of(e));
         }
         try {
-            return ClientCalls.blockingUnaryCall(
+            JoinReply reply = ClientCalls.blockingUnaryCall(
                     channel,
                     PeerGrpc.getJoinMethod(),
                     CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
                     JoinRequest.newBuilder(request)
                             .setProtocolVersion(Handshake.PROTOCOL_VERSION)
                             .build());
+            return reply.getProductVersion().isEmpty()
+                    ? reply.toBuilder().setProductVersion(OLDER_RELEASE).build()
+                    : reply;
         } catch (StatusRuntimeException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             return isOtherServer(e.getStatus(), cause) ? otherServer(member) : noAnswer(member, describe(cause));

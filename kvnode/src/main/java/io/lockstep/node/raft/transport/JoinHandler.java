@@ -27,6 +27,12 @@ final class JoinHandler {
     /** Written once by the thread that starts the node, read by event loops. */
     private volatile @Nullable Function<JoinRequest, CompletableFuture<JoinReply>> handler;
 
+    private final String productVersion;
+
+    JoinHandler(String productVersion) {
+        this.productVersion = productVersion;
+    }
+
     void answeredBy(Function<JoinRequest, CompletableFuture<JoinReply>> handler) {
         this.handler = handler;
     }
@@ -58,7 +64,7 @@ final class JoinHandler {
     }
 
     /** Refuses a request for a reason that may pass, so that the node asks again. */
-    static void postpone(StreamObserver<JoinReply> answer, String why) {
+    void postpone(StreamObserver<JoinReply> answer, String why) {
         finish(answer, later(why));
     }
 
@@ -66,9 +72,9 @@ final class JoinHandler {
         return JoinReply.newBuilder().setRefusal(why).setTryAgain(true).build();
     }
 
-    private static void finish(StreamObserver<JoinReply> answer, JoinReply reply) {
+    private void finish(StreamObserver<JoinReply> answer, JoinReply reply) {
         try {
-            answer.onNext(reply);
+            answer.onNext(reply.toBuilder().setProductVersion(productVersion).build());
             answer.onCompleted();
         } catch (RuntimeException e) {
             // The joining node has lost its connection, and will retry.

@@ -156,7 +156,7 @@ final class PeerServer implements AutoCloseable {
                         call, demandsTls && !request.getPeerUrl().isEmpty(), Handshake.hostsIn(request), refusal -> {
                             if (refusal.isPresent()) {
                                 logRefusal("a request to join", refusal.get());
-                                JoinHandler.postpone(response, refusal.get().reason());
+                                joins.postpone(response, refusal.get().reason());
                             } else {
                                 joins.answer(request, response);
                             }

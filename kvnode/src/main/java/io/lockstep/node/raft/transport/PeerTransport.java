@@ -75,7 +75,7 @@ public final class PeerTransport implements AutoCloseable {
     private final PeerAllowlist allowlist;
     private final OwnAddressGuard ownAddress;
     private final CpuPressure cpu = new CpuPressure();
-    private final JoinHandler joins = new JoinHandler();
+    private final JoinHandler joins;
     private final StalledMemberFilter stallFilter = new StalledMemberFilter();
     /** Written by the timer and, before it runs, by the starting thread. Read by all sending threads. */
     private final Map<String, PeerLink> linksByAddress = new ConcurrentHashMap<>();
@@ -149,6 +149,7 @@ public final class PeerTransport implements AutoCloseable {
             throws IOException {
         this.metrics = metrics;
         this.config = config;
+        this.joins = new JoinHandler(config.productVersion());
         this.timeouts = new Timeouts(config.timing(), signals);
         String name = "peer-" + config.me().idText();
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(task, name + "-timer"));

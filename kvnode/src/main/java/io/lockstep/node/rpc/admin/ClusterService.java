@@ -28,7 +28,6 @@ import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
-import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.apply.MembershipQuorumChecks;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.AddMember;
@@ -94,12 +93,6 @@ public final class ClusterService {
 
     private CompletableFuture<MemberAddResponse> memberAdd(MemberAddRequest request, RpcCall call) {
         List<String> urls = PeerUrlValidator.check(request.getPeerURLsList());
-        return urls.size() == 1
-                ? add(request, urls, call)
-                : allowsMoves(call).thenCompose(allowed -> allowed ? add(request, urls, call) : tooOld());
-    }
-
-    private CompletableFuture<MemberAddResponse> add(MemberAddRequest request, List<String> urls, RpcCall call) {
         List<MemberRecord> before = listed();
         if (!request.getIsLearner()) {
             MembershipQuorumChecks.requireEnoughStartedWithOneMore(before);
@@ -141,13 +134,8 @@ public final class ClusterService {
         List<String> urls = PeerUrlValidator.check(request.getPeerURLsList());
         return services.members()
                 .relayIfUnlisted()
-                .map(relay -> relayed(relay, update(request.getID(), urls, true), call))
-                .orElseGet(() -> allowsMoves(call)
-                        .thenCompose(moves -> moves || urls.size() == 1
-                                ? change(
-                                        Command.newBuilder().setUpdateMember(update(request.getID(), urls, moves)),
-                                        call)
-                                : tooOld()))
+                .map(relay -> relayed(relay, update(request.getID(), urls), call))
+                .orElseGet(() -> change(Command.newBuilder().setUpdateMember(update(request.getID(), urls)), call))
                 .thenApply(list -> MemberUpdateResponse.newBuilder()
                         .setHeader(headers.withoutRevision())
                         .addAllMembers(members(list))
@@ -163,35 +151,13 @@ public final class ClusterService {
                 .thenCompose(signed -> relay.send(signed.build(), call.deadlineNanos()));
     }
 
-    private UpdateMember.Builder update(long memberId, List<String> urls, boolean moves) {
-        UpdateMember.Builder update =
-                UpdateMember.newBuilder().setMemberId(memberId).addAllPeerUrls(urls);
-        if (moves) {
-            boolean hasTls = urls.stream().anyMatch(url -> url.startsWith("https:"));
-            return update.setMoves(true)
-                    .setBeginsTls(hasTls && !services.members().hasPeerCertificate());
-        }
-        return update.setOnlyScheme(listed().stream()
-                .anyMatch(member ->
-                        member.getMemberId() == memberId && MembershipQuorumChecks.needsOtherScheme(member, urls)));
-    }
-
-    /**
-     * Finds out whether the cluster uses the feature level for moves. An update must not raise the level by itself, since programs send
-     * it too. A member that lags catches up before it says no, and a new cluster first adopts its level.
-     */
-    private CompletableFuture<Boolean> allowsMoves(RpcCall call) {
-        if (services.status().level().inUse() >= FeatureLevel.MOVES) {
-            return CompletableFuture.completedFuture(true);
-        }
-        CompletableFuture<?> caughtUp = services.readGate().awaitCluster(call.deadlineNanos());
-        call.propagateCancellationTo(caughtUp);
-        return caughtUp.thenCompose(there -> services.sites().beginTimeline())
-                .thenApply(begun -> services.status().level().inUse() >= FeatureLevel.MOVES);
-    }
-
-    private static <T> CompletableFuture<T> tooOld() {
-        return CompletableFuture.failedFuture(new KvException.Rejected(KvError.PEER_URL_FIXED));
+    private UpdateMember.Builder update(long memberId, List<String> urls) {
+        boolean hasTls = urls.stream().anyMatch(url -> url.startsWith("https:"));
+        return UpdateMember.newBuilder()
+                .setMemberId(memberId)
+                .addAllPeerUrls(urls)
+                .setMoves(true)
+                .setBeginsTls(hasTls && !services.members().hasPeerCertificate());
     }
 
     private CompletableFuture<MemberPromoteResponse> memberPromote(MemberPromoteRequest request, RpcCall call) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The claims of a JWT that a member checks. It ignores all others, as etcd does. Nimbus's own class would refuse a token for
  * the type of an unused claim, and its times overflow if an issuer writes nanoseconds.
  *
- * @param logIn the digest of the cluster id and the password hash. etcd and Lockstep 0.1.0 neither write nor read it
+ * @param logIn the digest of the cluster id and the password hash. etcd neither writes nor reads it
  */
 record JwtClaims(
         String user,

@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,22 +43,14 @@ public final class JwtTokens implements AuthTokenProvider {
     private final VerifiedJwtCache signatures;
     private final Duration ttl;
     private final LongSupplier wallMillis;
-    private final Issuers issuers;
+    private final long clusterId;
 
-    /**
-     * Decides whose tokens are accepted.
-     *
-     * @param clusterId the id of this member's cluster
-     * @param firstRelease whether a member may still run Lockstep 0.1.0, whose tokens lack the digest
-     */
-    public record Issuers(long clusterId, BooleanSupplier firstRelease) {}
-
-    public JwtTokens(JwtKeys keys, Duration ttl, LongSupplier wallMillis, Issuers issuers) {
+    public JwtTokens(JwtKeys keys, Duration ttl, LongSupplier wallMillis, long clusterId) {
         this.keys = keys;
         this.signatures = new VerifiedJwtCache(keys);
         this.ttl = ttl;
         this.wallMillis = wallMillis;
-        this.issuers = issuers;
+        this.clusterId = clusterId;
     }
 
     /**
@@ -87,7 +78,7 @@ public final class JwtTokens implements AuthTokenProvider {
     private String logIn(@Nullable User user) {
         ByteString password = user == null ? ByteString.EMPTY : user.getPassword();
         byte[] digest = Sha256.of(ByteBuffer.allocate(Long.BYTES + password.size())
-                .putLong(issuers.clusterId())
+                .putLong(clusterId)
                 .put(password.asReadOnlyByteBuffer())
                 .array());
         return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, JwtClaims.LOG_IN_BYTES));
@@ -142,9 +133,7 @@ public final class JwtTokens implements AuthTokenProvider {
         if (age > 0) {
             return true; // the caller rejects a token with an old auth revision
         }
-        return logIn == null
-                ? age == 0 && issuers.firstRelease().getAsBoolean()
-                : logIn.equals(logIn(now.user(principal.user())));
+        return logIn != null && logIn.equals(logIn(now.user(principal.user())));
     }
 
     @Override

@@ -15,7 +15,6 @@ import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
-import io.lockstep.node.rpc.kv.UpgradeFinishedCheck;
 import io.lockstep.node.rpc.kv.WriteCommandFactory;
 import io.lockstep.node.state.mvcc.ReadOnlyTxn;
 import io.lockstep.proto.batch.BatchMessages;
@@ -39,7 +38,6 @@ public final class NumberedWriteService {
     private final NodeServices node;
     private final ReadExecutor reads;
     private final AckLevelWriter writes;
-    private final UpgradeFinishedCheck upgradeCheck;
     private final WriteCommandFactory commands;
     private final Authorization authorization;
     private final BatchValidator validator;
@@ -54,7 +52,6 @@ public final class NumberedWriteService {
         this.node = node;
         this.reads = reads;
         this.writes = writes;
-        this.upgradeCheck = new UpgradeFinishedCheck(node);
         this.commands = commands;
         this.authorization = new Authorization(node);
         this.validator = new BatchValidator(commands, authorization, node.quota());
@@ -86,9 +83,17 @@ public final class NumberedWriteService {
                 : request.toBuilder().setId(RequestIdCodec.parse(header)).build();
     }
 
+    /** A ticket names the site's timeline, which a new or restored cluster gets only just after its first election. */
+    private CompletableFuture<?> awaitTimeline(RpcCall call) {
+        SiteRecord site = node.status().site();
+        SiteRefusal.requireLeading(site);
+        return TimelineLists.newestId(site.getTimelinesList()) != 0
+                ? CompletableFuture.completedFuture(null)
+                : node.sites().beginTimeline(call.deadlineNanos());
+    }
+
     private CompletableFuture<TicketResponse> ticket(TicketRequest request, RpcCall call) {
-        return upgradeCheck
-                .afterUpgrade(call)
+        return awaitTimeline(call)
                 .thenCompose(ready -> reads.local(call, ReadExecutor.Cost.POINT, (view, header) -> {
                     // A standby has its source's timeline, but not its deduplication table.
                     SiteRefusal.requireLeading(view.site());
@@ -108,8 +113,7 @@ public final class NumberedWriteService {
 
     private CompletableFuture<BatchResponse> batch(BatchRequest request, RpcCall call) {
         NumberedBatch.Builder batch = RequestIdCodec.numbered(request);
-        return upgradeCheck
-                .afterUpgrade(call)
+        return awaitTimeline(call)
                 .thenCompose(ready -> validator.check(request.getWritesList(), call))
                 .thenCompose(checked -> {
                     Ack ack = commands.ack(request.getWrites(0), call);

@@ -53,7 +53,6 @@ public final class KvService {
     private final ReadExecutor reads;
     private final ReadViewProvider views;
     private final AckLevelWriter writes;
-    private final UpgradeFinishedCheck upgradeCheck;
     private final CommandSubmitter log;
     private final LargeDeleteRangeHandler largeDeleteRangeHandler;
     private final RevisionAtTimeHandler times;
@@ -66,9 +65,8 @@ public final class KvService {
         this.views = services.views();
         this.writes = writes;
         this.operations = services.operations();
-        this.upgradeCheck = new UpgradeFinishedCheck(services);
         this.log = services.submitter();
-        this.largeDeleteRangeHandler = new LargeDeleteRangeHandler(writes, log, services.quota());
+        this.largeDeleteRangeHandler = new LargeDeleteRangeHandler(writes, services.quota());
         this.times =
                 new RevisionAtTimeHandler(reads, () -> services.maintenance().wallMillis());
     }
@@ -154,23 +152,18 @@ public final class KvService {
     private CompletableFuture<PutResponse> put(PutRequest request, RpcCall call) {
         Command.Builder command = commands.put(request, call);
         Ack ack = validator.ack(request.getAck(), request.getPrevKv(), call.consistency());
-        return (command.hasTtlLease() ? submitAfterUpgrade(command, ack, call) : writes.submit(command, ack, call))
+        return writes.submit(command, ack, call)
                 .thenApply(done -> done.responseOr(PutResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());
     }
 
     private CompletableFuture<AddResponse> add(AddRequest request, RpcCall call) {
-        return submitAfterUpgrade(
+        return writes.submit(
                         commands.add(request, call), validator.ack(request.getAck(), true, call.consistency()), call)
                 .thenApply(done -> done.responseOr(AddResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());
-    }
-
-    private CompletableFuture<AckLevelWriter.AckedWrite> submitAfterUpgrade(
-            Command.Builder command, Ack ack, RpcCall call) {
-        return upgradeCheck.afterUpgrade(call).thenCompose(ready -> writes.submit(command, ack, call));
     }
 
     private CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, RpcCall call) {

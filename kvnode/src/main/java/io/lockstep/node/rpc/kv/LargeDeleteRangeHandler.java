@@ -4,7 +4,6 @@ import io.lockstep.api.Ack;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.CommandSubmitter;
 import io.lockstep.node.rpc.DiskQuota;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.proto.log.Command;
@@ -13,10 +12,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handles deletions that exceed what an ordinary command may change. Members of an older release reject such deletions,
- * and the deleted versions take disk space on each member until they are compacted. So a deletion is first proposed as
- * an ordinary command. It is proposed as a large deletion only if the ordinary command is rejected, or is certain to be
- * rejected.
+ * Handles deletions that exceed what an ordinary command may change. The deleted versions take disk space on each member
+ * until they are compacted. So a deletion is first proposed as an ordinary command. It is proposed as a large deletion
+ * only if the ordinary command is rejected, or is certain to be rejected.
  */
 public final class LargeDeleteRangeHandler {
     /** The time limit of a long command, unless the client's is shorter. 10,000,000 keys take 30 s of CPU time. */
@@ -29,8 +27,6 @@ public final class LargeDeleteRangeHandler {
             .setMaxLeases(100_000)
             .build();
 
-    private static final int FEATURE_LEVEL = 2;
-
     /**
      * A range above this size is certainly a large deletion. It is twice a command's limit, since sizes on disk are
      * estimates.
@@ -38,12 +34,10 @@ public final class LargeDeleteRangeHandler {
     private static final long SURELY_LARGE_BYTES = 128L << 20;
 
     private final AckLevelWriter writes;
-    private final CommandSubmitter log;
     private final DiskQuota quota;
 
-    LargeDeleteRangeHandler(AckLevelWriter writes, CommandSubmitter log, DiskQuota quota) {
+    LargeDeleteRangeHandler(AckLevelWriter writes, DiskQuota quota) {
         this.writes = writes;
-        this.log = log;
         this.quota = quota;
     }
 
@@ -66,7 +60,7 @@ public final class LargeDeleteRangeHandler {
             return writes.submit(usual, ack, call);
         }
         long bytes = quota.diskBytes(request);
-        if (bytes > SURELY_LARGE_BYTES && log.allSupport(FEATURE_LEVEL)) {
+        if (bytes > SURELY_LARGE_BYTES) {
             return deleteLarge(request, bytes, ack, call);
         }
         return writes.submit(usual, ack, call).exceptionallyCompose(failure -> {
@@ -78,11 +72,6 @@ public final class LargeDeleteRangeHandler {
 
     private CompletableFuture<AckLevelWriter.AckedWrite> deleteLarge(
             DeleteRangeRequest request, long bytes, Ack ack, RpcCall call) {
-        if (!log.allSupport(FEATURE_LEVEL)) {
-            return CompletableFuture.failedFuture(new KvException.Rejected(
-                    KvError.COMMAND_CHANGES_TOO_MUCH,
-                    "that is possible once every member runs the newest version (kv status names the others)"));
-        }
         if (!quota.isDiskFreeFor(bytes)) {
             return CompletableFuture.failedFuture(new KvException.Failed(
                     KvError.NO_SPACE,

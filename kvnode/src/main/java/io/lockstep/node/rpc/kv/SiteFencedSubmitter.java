@@ -32,10 +32,6 @@ public record SiteFencedSubmitter(
         ReplicatedState state,
         SiteLeadershipGuard leadershipGuard)
         implements CommandSubmitter {
-    @Override
-    public boolean allSupport(int featureLevel) {
-        return proposer.allKnow(featureLevel);
-    }
 
     @Override
     public void requireWritable(CommandKind kind) {

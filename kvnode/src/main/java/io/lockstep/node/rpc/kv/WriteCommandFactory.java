@@ -9,7 +9,6 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
-import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.batch.BatchMessages;
 import io.lockstep.proto.batch.CounterArithmetic;
 import io.lockstep.proto.batch.TtlLeaseIds;
@@ -143,10 +142,6 @@ public final class WriteCommandFactory {
             // A put's key may live longer than its TTL, but a longer window would silently lower a rate limit.
             throw new KvException.Rejected(
                     KvError.ADD_TTL_TOO_SHORT, "it is " + add.getTtl() + " s; use at least " + minTtl + " s");
-        }
-        // A client's write must never raise the feature level, because that rules out a downgrade.
-        if (node.status().level().inUse() < FeatureLevel.neededBy(command)) {
-            throw new KvException.Rejected(KvError.ADD_TTL_UNFINISHED);
         }
         return command.setTtlLease(lease(add.getTtl(), add.getSerializedSize(), call));
     }

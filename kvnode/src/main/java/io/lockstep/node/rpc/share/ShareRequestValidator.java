@@ -25,7 +25,7 @@ final class ShareRequestValidator {
         this.common = common;
     }
 
-    /** An invalid change must not reach the log, where even a rejected command raises the feature level. */
+    /** Keeps an invalid change out of the log. */
     void change(ChangeShareRequest request) {
         common.size(request);
         require(!request.getPrefix().isEmpty(), "the prefix is empty: name one, such as carts/");

@@ -4,7 +4,6 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
-import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.log.UpdateMember;
@@ -50,18 +49,11 @@ public final class PeerUrlPublisher {
      * this member has caught up.
      */
     public void publish(Proposer proposer, ScheduledExecutorService clock) {
-        ClusterFeatureLevel now = cluster.get();
-        now.members().stream()
+        cluster.get().members().stream()
                 .filter(member -> member.getMemberId() == memberId)
                 .findAny()
                 .flatMap(this::completed)
                 .ifPresent(urls -> {
-                    Runnable again =
-                            () -> clock.schedule(() -> publish(proposer, clock), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-                    if (now.inUse() < FeatureLevel.MOVES) {
-                        again.run();
-                        return;
-                    }
                     UpdateMember.Builder update = UpdateMember.newBuilder()
                             .setMemberId(memberId)
                             .addAllPeerUrls(urls)
@@ -71,7 +63,7 @@ public final class PeerUrlPublisher {
                                     System.nanoTime() + TimeUnit.SECONDS.toNanos(TRY_SECONDS))
                             .whenComplete((result, failure) -> {
                                 if (failure != null) {
-                                    again.run();
+                                    clock.schedule(() -> publish(proposer, clock), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                                 } else if (result.rejection() != null) {
                                     LOG.warn(
                                             "the cluster rejected the peer URLs {} of this member: {}",

@@ -9,10 +9,12 @@ import io.lockstep.proto.log.CommandOrBuilder;
  * decision is based on the cluster's feature level, a number that identifies the set of commands that the cluster may
  * use. The methods are thread-safe and cheap to call.
  */
-@FunctionalInterface
 public interface FeatureLevelGate {
     /** The cluster's feature level, according to the state that this node has applied. */
     ClusterFeatureLevel cluster();
+
+    /** The level of the release with which this member bootstrapped its cluster; 0 if it did not. */
+    int bootstrapLevel();
 
     /** The feature level that every member must support to execute the command. */
     default int neededBy(CommandOrBuilder command) {

@@ -5,7 +5,6 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
-import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.forward.ForwardResponse;
 import io.lockstep.proto.forward.ForwardResponse.Outcome;
@@ -30,7 +29,7 @@ final class ForwardedCommands extends Proposal {
     ForwardedCommands(ForwardRequest request, long arrivedNanos) {
         super(
                 request.getCommands().size(),
-                Math.max(request.getFeatureLevel(), FeatureLevel.FIRST),
+                request.getFeatureLevel(),
                 arrivedNanos,
                 arrivedNanos + TimeUnit.MILLISECONDS.toNanos(request.getPatienceMillis()));
         this.request = request;

@@ -3,7 +3,6 @@ package io.lockstep.node.serve.propose;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
-import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.forward.ForwardId;
 import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.log.CommandBatch;
@@ -18,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The commands keep the order that they had in the queue. The order matters because an {@code ack=accepted} caller
  * may send a second write as soon as the leader has received its first write. A batch can also be empty: a new leader
- * appends an empty batch to announce its term.
+ * appends an empty batch to announce its term, which also raises the cluster's feature level to the floor.
  */
 final class ProposalBatch {
     /** First byte of every log entry; {@code CommandBatch} follows. */
@@ -29,7 +28,7 @@ final class ProposalBatch {
     private final List<Proposal> proposals = new ArrayList<>();
     private int bytes;
     private long windowBytes;
-    private int featureLevel = FeatureLevel.FIRST;
+    private int featureLevel;
     private long timeMillis;
 
     /**
@@ -76,45 +75,40 @@ final class ProposalBatch {
                         proposal instanceof PendingCall call && !call.hasEnded() && call.attempt() == attempt);
     }
 
-    /** Sets the leader's wall clock time, for the log entry. */
-    void stamp(long millis) {
+    /** Sets the leader's wall clock time for the log entry, and the feature level that the entry has at least. */
+    void stamp(long millis, int minimumLevel) {
         timeMillis = millis;
+        featureLevel = Math.max(featureLevel, minimumLevel);
     }
 
+    /** Writes the feature level and the time last, so that they override any level that came with forwarded commands. */
     ByteBuffer toEntry() {
-        byte[] tail = encodedTail();
-        return write(ByteBuffer.allocate(1 + bytes + tail.length).put(ENTRY_FORMAT), tail);
+        byte[] tail = CommandBatch.newBuilder()
+                .setFeatureLevel(featureLevel)
+                .setTimeMillis(timeMillis)
+                .build()
+                .toByteArray();
+        return write(ByteBuffer.allocate(1 + bytes + tail.length).put(ENTRY_FORMAT))
+                .put(tail)
+                .flip();
     }
 
-    /**
-     * Puts the feature level both in its own field and after the commands, because a leader that runs the first release
-     * copies the commands into its log and ignores that field.
-     */
     ByteString toForwardRequest(ForwardId id, Duration timeout) {
-        byte[] tail = encodedTail();
         return ForwardRequest.newBuilder()
                 .setId(id)
                 .setTerm(attempt.term)
-                .setFeatureLevel(featureLevel == FeatureLevel.FIRST ? 0 : featureLevel)
-                .setCommands(UnsafeByteOperations.unsafeWrap(write(ByteBuffer.allocate(bytes + tail.length), tail)))
+                .setFeatureLevel(featureLevel)
+                .setCommands(UnsafeByteOperations.unsafeWrap(
+                        write(ByteBuffer.allocate(bytes)).flip()))
                 .setPatienceMillis((int) Math.min(timeout.toMillis(), Integer.MAX_VALUE))
                 .setAnswerWhenTaken(proposals.get(0).isAnsweredWhenAccepted())
                 .build()
                 .toByteString();
     }
 
-    /** Writes the feature level and the time last, so that they override any level that came with forwarded commands. */
-    private ByteBuffer write(ByteBuffer to, byte[] tail) {
+    private ByteBuffer write(ByteBuffer to) {
         proposals.forEach(proposal -> proposal.writeTo(to));
-        return to.put(tail).flip();
-    }
-
-    private byte[] encodedTail() {
-        return CommandBatch.newBuilder()
-                .setFeatureLevel(featureLevel == FeatureLevel.FIRST ? 0 : featureLevel)
-                .setTimeMillis(timeMillis)
-                .build()
-                .toByteArray();
+        return to;
     }
 
     /** The time from sending this batch to the latest deadline of its commands; at least 1 ms. */

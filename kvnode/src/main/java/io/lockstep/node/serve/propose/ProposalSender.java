@@ -4,7 +4,6 @@ import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
-import io.lockstep.node.state.apply.FeatureLevel;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -151,7 +150,7 @@ final class ProposalSender {
         }
         for (ProposalBatch batch : batches) {
             if (leader.self()) {
-                batch.stamp(level.allows(FeatureLevel.STAMPS) ? replication.wallMillis() : 0);
+                batch.stamp(replication.wallMillis(), level.minimum(levels.bootstrapLevel()));
                 appender.append(batch);
                 // Process an immediate refusal by the log first, so that refused commands are not acknowledged.
                 readInbox();

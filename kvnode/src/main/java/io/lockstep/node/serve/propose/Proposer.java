@@ -114,14 +114,6 @@ public final class Proposer implements AutoCloseable {
     }
 
     /**
-     * Whether all members can execute commands of this level now, so that one may be proposed. Until then, propose the
-     * older form of the command, if there is one.
-     */
-    public boolean allKnow(int featureLevel) {
-        return levels.cluster().allows(featureLevel);
-    }
-
-    /**
      * Proposes a command and waits, without a thread, until it is applied on this node.
      *
      * @param command the command, whose origin this method sets
@@ -174,7 +166,7 @@ public final class Proposer implements AutoCloseable {
 
     private CompletableFuture<CommandResult> submit(Command.Builder command, ClientId client, Caller caller) {
         int featureLevel = levels.neededBy(command);
-        if (!allKnow(featureLevel)) {
+        if (!levels.cluster().allows(featureLevel)) {
             return CompletableFuture.failedFuture(new KvException.Failed(
                     KvError.NOT_ALL_UPDATED, levels.cluster().missing(featureLevel)));
         }

@@ -120,7 +120,7 @@ final class LeaseTtlCache {
         return SourceLease.newBuilder()
                 .setId(id)
                 .setTtl(ttl)
-                .setReplaces(ttl != ENDED_TTL_SECONDS && here.hasOtherTtl(id, ttl) && here.hasFinishedUpgrade())
+                .setReplaces(ttl != ENDED_TTL_SECONDS && here.hasOtherTtl(id, ttl))
                 .build();
     }
 

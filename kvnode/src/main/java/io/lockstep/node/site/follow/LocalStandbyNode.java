@@ -36,12 +36,6 @@ public interface LocalStandbyNode {
     /** Whether this site has a lease with this id but a different TTL. */
     boolean hasOtherTtl(long id, long ttlSeconds);
 
-    /**
-     * Whether commands of feature level 3 may be proposed. They are held back while the members must still be able to
-     * go back to an older release.
-     */
-    boolean hasFinishedUpgrade();
-
     /** Checks that the source has this site's history: see {@code SourceHistoryVerifier}. */
     CompletableFuture<SourceHeadRevision> verify(SourceClient source);
 

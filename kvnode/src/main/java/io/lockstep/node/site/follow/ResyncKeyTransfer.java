@@ -259,11 +259,6 @@ final class ResyncKeyTransfer {
      * after a compaction.
      */
     void completeLargeRevision() throws InterruptedException {
-        if (!context.local().hasFinishedUpgrade()) {
-            throw new FollowException(
-                    "revision " + revision + " of the source is larger than 8 MiB, or too large"
-                            + " for a member's heap: it arrives with the next write there, or once this site's upgrade is finished");
-        }
         boolean isNext =
                 revision == context.local().revision() + 1 && !context.record().getCopyFirst();
         complete(PlacedChanges.newBuilder().setAsPlaced(isNext).setUnknown(!isNext));

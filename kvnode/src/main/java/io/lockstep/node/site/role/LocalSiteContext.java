@@ -6,7 +6,6 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.AccessChangeLog;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteState;
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.CommandResult;
@@ -51,15 +50,12 @@ public record LocalSiteContext(
 
     /**
      * @param lease the setting {@code site-lease}; zero if it is off
-     * @param bootstrapRevision the revision at which this member bootstrapped its cluster; 0 if the member joined a
-     *     running cluster, or if an older release bootstrapped the cluster
-     * @param bootstrapLevel the highest feature level of the software with which it did so; 0 if that is not known
+     * @param bootstrapRevision the revision at which this member bootstrapped its cluster; 0 if that is not known
      */
     public record Setup(
             long clusterId,
             Duration lease,
             long bootstrapRevision,
-            int bootstrapLevel,
             Supplier<ClusterFeatureLevel> level,
             MaintenanceClock clock,
             StandbyCapacity capacity,
@@ -103,12 +99,14 @@ public record LocalSiteContext(
                         .filter(share -> !share.hasInheritance()
                                 || share.getInheritance().getWhole())
                         .count())
-                .setFeatureLevel(setup.level().get().inUse())
+                // A member that has yet to apply its leader's first entry must not look too old.
+                .setFeatureLevel(
+                        Math.max(FeatureLevel.FLOOR, setup.level().get().inUse()))
                 .setLeases(setup.capacity().leases().getAsInt())
                 .setMaxLeases(setup.capacity().maxLeasesOfSwitch())
                 .setProtection(protectionIn(view))
                 .build();
-        return new SiteState(site, view.revision(), view.site(), fitness, software());
+        return new SiteState(site, view.revision(), view.site(), fitness, false);
     }
 
     /** Returns how this member keeps strangers from its keys. */
@@ -134,36 +132,6 @@ public record LocalSiteContext(
         }
     }
 
-    Software software() {
-        ClusterFeatureLevel level = setup.level().get();
-        if (!level.allows(FeatureLevel.TIMELINES)) {
-            return Software.OLD;
-        }
-        return level.inUse() >= FeatureLevel.TIMELINES || setup.bootstrapRevision() > 0
-                ? Software.CURRENT
-                : Software.UPGRADED;
-    }
-
-    /** Whether this cluster is new, and some of its members have yet to publish their version. */
-    boolean awaitsVersions() {
-        ClusterFeatureLevel level = setup.level().get();
-        int wanted = Math.max(FeatureLevel.TIMELINES, setup.bootstrapLevel());
-        return setup.bootstrapRevision() > 0 && !level.allows(wanted) && !level.hasStartedWithout(wanted);
-    }
-
-    /**
-     * Returns the feature level that this cluster should adopt by itself, because no older release has run it; or 0.
-     */
-    int dueLevel() {
-        ClusterFeatureLevel level = setup.level().get();
-        int wanted = Math.min(setup.bootstrapLevel(), FeatureLevel.SUPPORTED);
-        return level.inUse() < wanted && level.allows(wanted) ? wanted : 0;
-    }
-
-    public boolean hasFinishedUpgrade() {
-        return software() == Software.CURRENT;
-    }
-
     /** Returns a new timeline with a random id and the current time. */
     Timeline freshTimeline() {
         return Timeline.newBuilder()
@@ -173,12 +141,10 @@ public record LocalSiteContext(
     }
 
     /**
-     * Returns the change that starts a leading site's first timeline, or gives an id to a timeline without one. It also
-     * raises the cluster to this feature level.
+     * Returns the change that starts a leading site's first timeline, or gives an id to a timeline without one.
      */
-    SetSite begin(int level) {
+    SetSite begin() {
         return state().change()
-                .setFeatureLevel(level)
                 .setBegin(freshTimeline().toBuilder().setParentRevision(setup.bootstrapRevision()))
                 .build();
     }

@@ -8,7 +8,6 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.follow.FollowException;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteState;
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.site.rules.StandbyAuthRules;
 import io.lockstep.node.site.rules.SuggestedCliCommands;
 import io.lockstep.node.site.rules.SwitchoverRules;
@@ -86,7 +85,7 @@ public final class PlannedSwitchover {
     }
 
     private CompletableFuture<SetSite> ask(SourceClient source, SiteState here, long deadlineNanos) {
-        // A source before 0.7.0 yields without checking that its leases fit.
+        // The source has checked that its leases fit, but may have granted more before it yielded.
         StandbyCapacity capacity = self.setup().capacity();
         int maxBytes = Ints.saturatedCast(RECORD_BYTES + LEASE_BYTES * capacity.maxLeasesOfSwitch());
         return source.download(SitesGrpc.getLeasesMethod(), SiteLeasesRequest.getDefaultInstance(), ANSWER, maxBytes)
@@ -137,7 +136,7 @@ public final class PlannedSwitchover {
                         answer.getHeader().getRevision(),
                         answer.getRecord(),
                         SiteFitness.getDefaultInstance(),
-                        Software.OLD),
+                        false),
                 leasesOf(answer));
     }
 

@@ -162,7 +162,7 @@ public final class RoleChangeHandler {
     }
 
     public SetSite finishUpgrade() {
-        return self.begin(FeatureLevel.SUPPORTED);
+        return self.begin().toBuilder().setFeatureLevel(FeatureLevel.SUPPORTED).build();
     }
 
     /**
@@ -178,8 +178,7 @@ public final class RoleChangeHandler {
         }
         SiteState here = self.state();
         if (request.hasLeads()) {
-            SiteState caller = new SiteState(
-                    site, 0, request.getLeads(), SiteFitness.getDefaultInstance(), SiteState.Software.CURRENT);
+            SiteState caller = new SiteState(site, 0, request.getLeads(), SiteFitness.getDefaultInstance(), false);
             return CompletableFuture.completedFuture(
                     CompetingLeaderRules.mustStepDown(here, caller)
                             ? CompetingLeaderRules.stepDown(here, caller)

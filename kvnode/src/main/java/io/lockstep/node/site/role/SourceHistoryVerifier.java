@@ -63,6 +63,9 @@ public final class SourceHistoryVerifier {
                     if (source == null) {
                         throw new FollowException(look.failure());
                     }
+                    source.tooOld().ifPresent(why -> {
+                        throw new FollowException(why);
+                    });
                     Step step = SourceHistoryRules.check(here, source, look.serves());
                     boolean hasContent = here.revision() > TimelineLists.EMPTY
                             && !here.record().getCopyFirst();
@@ -126,7 +129,7 @@ public final class SourceHistoryVerifier {
                 source.revision(),
                 source.clusterId(),
                 source.epoch(),
-                source.software() == SiteState.Software.ETCD,
+                source.isEtcd(),
                 TimelineLists.newestId(source.timelines()),
                 TermIdLists.at(source.record().getMarksList(), source.revision())));
     }

@@ -31,7 +31,7 @@ record SourceProtectionProbe(LocalSiteContext self, SourceClient client, Protect
         if (source == null || source.protection().hasCertificates()) {
             return CompletableFuture.completedFuture(look);
         }
-        CompletableFuture<Boolean> hasAuth = source.software() == SiteState.Software.ETCD
+        CompletableFuture<Boolean> hasAuth = source.isEtcd()
                 ? etcdHasAuth()
                 : CompletableFuture.completedFuture(source.fitness().getAuthEnabled());
         return hasAuth.handle((users, failure) -> failure == null
@@ -46,7 +46,7 @@ record SourceProtectionProbe(LocalSiteContext self, SourceClient client, Protect
                 .setAuthEnabled(users)
                 .setProtection(Protection.newBuilder().setCertificates(certificates))
                 .build();
-        return new SiteState(source.site(), source.revision(), source.record(), fitness, source.software());
+        return new SiteState(source.site(), source.revision(), source.record(), fitness, source.isEtcd());
     }
 
     /** With auth, etcd may show its status only to root. */

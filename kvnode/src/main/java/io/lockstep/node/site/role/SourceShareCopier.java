@@ -55,7 +55,7 @@ public record SourceShareCopier(LocalSiteContext self, SourceClient source) {
                     SharedRowsRequest.newBuilder().addAllKnown(known).build();
             return source.download(SitesGrpc.getSharedRowsMethod(), request, SourceClient.ANSWER_TIMEOUT);
         }
-        // One of the sites is below feature level 4. Copies from an earlier source would fall behind their keys.
+        // The source has no term ids, as with an etcd. Copies from an earlier source would fall behind their keys.
         SharedRowsResponse.Builder none = SharedRowsResponse.newBuilder()
                 .setTimeline(SiteRecords.followedTimeline(record))
                 .addAllDropped(known);

@@ -210,15 +210,15 @@ public final class SourceSitePoller {
         if (!step.change().equals(SiteState.NO_CHANGE)) {
             return follower.verify(client);
         }
-        // Below the feature level for timelines, the command that stores addresses would end the way back.
-        if (step instanceof Step.Proceed && here.software() == SiteState.Software.CURRENT) {
-            List<String> endpoints = discovery.refresh(client, here.record().getSource());
-            SetSite change = SourceHistoryRules.relocated(here, source, endpoints);
-            if (!change.equals(SiteState.NO_CHANGE)) {
-                return propose(change, "the source is now reached at " + RemoteSiteDescriptions.name(endpoints));
-            }
+        if (!(step instanceof Step.Proceed) || source.tooOld().isPresent()) {
+            return CompletableFuture.completedFuture(null);
         }
-        if (!(step instanceof Step.Proceed) || !StandbyRegistration.isPossibleAt(source)) {
+        List<String> endpoints = discovery.refresh(client, here.record().getSource());
+        SetSite change = SourceHistoryRules.relocated(here, source, endpoints);
+        if (!change.equals(SiteState.NO_CHANGE)) {
+            return propose(change, "the source is now reached at " + RemoteSiteDescriptions.name(endpoints));
+        }
+        if (!StandbyRegistration.isPossibleAt(source)) {
             return CompletableFuture.completedFuture(null);
         }
         return others.registration()

@@ -142,8 +142,7 @@ public final class SourceUserCopier {
     private static Optional<String> advice(Throwable failure) {
         return switch (SourceClient.codeOf(failure)) {
             case PERMISSION_DENIED -> Optional.of(StandbyAuthRules.GRANT_ROOT);
-            case UNIMPLEMENTED ->
-                Optional.of("the source is an etcd or older than 0.3.0, so follow it with --own-users");
+            case UNIMPLEMENTED -> Optional.of("the source is an etcd, so follow it with --own-users");
             default -> Optional.empty();
         };
     }

@@ -1,6 +1,5 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
@@ -45,7 +44,7 @@ public final class CompetingLeaderRules {
 
     /** @param listed the other site's entry in this site's record */
     public static Verdict verdict(SiteState here, Site listed, SiteState other) {
-        if (!here.leads() || other.software() == Software.ETCD) {
+        if (!here.leads() || other.isEtcd()) {
             return Verdict.NONE;
         }
         if (other.clusterId() == here.clusterId() || isOutdated(here, listed, other)) {

@@ -1,6 +1,5 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.FollowTerms;
 import io.lockstep.proto.log.SetSite;
@@ -36,14 +35,12 @@ public final class FollowRequestRules {
                         StandbyAuthRules.withProtection(source.site(), source).setGuarded(true))
                 .setEpoch(Math.max(here.epoch(), source.epoch()))
                 .setCopyFirst(copyFirst)
-                .setHandsOverShares(here.keepsTermIds() && !here.leads() && here.sharesTimelineWith(source));
-        if (here.software() == Software.CURRENT || request.getWithUsers()) {
-            FollowTerms.Builder terms = here.terms();
-            if (request.hasWithUsers()) {
-                terms.setCopiesUsers(request.getWithUsers());
-            }
-            follow.setTerms(isOrdered ? terms.setOrderedCopy(here.storable(source)) : terms);
+                .setHandsOverShares(!here.leads() && here.sharesTimelineWith(source));
+        FollowTerms.Builder terms = here.terms();
+        if (request.hasWithUsers()) {
+            terms.setCopiesUsers(request.getWithUsers());
         }
+        follow.setTerms(isOrdered ? terms.setOrderedCopy(source.history()) : terms);
         return here.change().setFollow(follow).build();
     }
 
@@ -53,7 +50,7 @@ public final class FollowRequestRules {
      */
     private static SetSite stopWrites(SiteState here, SiteState source) {
         SetSite.Builder change = CompetingLeaderRules.stepDown(here, source.site(), source.epoch()).toBuilder();
-        change.getSupersededBuilder().setWillDropShares(here.keepsTermIds() && !here.sharesTimelineWith(source));
+        change.getSupersededBuilder().setWillDropShares(!here.sharesTimelineWith(source));
         return change.build();
     }
 
@@ -65,9 +62,12 @@ public final class FollowRequestRules {
             throw RemoteSiteDescriptions.refusal(
                     source.name() + " does not lead: " + RemoteSiteDescriptions.whoLeads(source));
         }
-        if (request.getWithUsers() && !source.software().knowsTimelines()) {
-            throw RemoteSiteDescriptions.refusal("users can be copied only from Lockstep 0.3.0 or newer, which "
-                    + source.name() + " is not: follow it without --with-users, and create the users at this site");
+        source.tooOld().ifPresent(why -> {
+            throw RemoteSiteDescriptions.refusal(why);
+        });
+        if (request.getWithUsers() && source.isEtcd()) {
+            throw RemoteSiteDescriptions.refusal("users can't be copied from " + source.name()
+                    + ", which is an etcd: follow it without --with-users, and create the users at this site");
         }
     }
 

@@ -1,15 +1,12 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.site.rules.SourceHistoryRules.Step;
-import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.host.TlsPolicy;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;
 import io.lockstep.proto.timeline.SiteEndpoints;
 import io.lockstep.proto.timeline.SiteHistoryRelation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record OperatorAdvice(
         SiteState local, SiteProbeResult sourceProbe, List<SiteProbeResult> others, long heardRevision) {
-    private static final String WITHOUT_INHERITANCE = " gets only their visible keys, and shares nothing after a switch"
-            + " or a promotion, until both sites run 0.4.0 or newer and have run \"kv upgrade finish\"";
-
     /**
      * Returns the line for a site that does not lead; empty if all is well.
      *
@@ -61,9 +55,10 @@ public record OperatorAdvice(
         if (!sourceProbe.serves()) {
             return "the source has lost its majority" + ifItIsLost();
         }
-        return SourceHistoryRules.check(local, source, true) instanceof Step.Refuse refused
-                ? refused.why() + choice(source)
-                : stalled;
+        return source.tooOld()
+                .orElseGet(() -> SourceHistoryRules.check(local, source, true) instanceof Step.Refuse refused
+                        ? refused.why() + choice(source)
+                        : stalled);
     }
 
     /** Whether the store at the source's address leads, but this site refuses that store's changes. */
@@ -220,29 +215,10 @@ public record OperatorAdvice(
 
     /** Returns what the operator should know before the next switch or promotion. */
     public static List<String> warnings(SiteState here, @Nullable SiteState source) {
-        List<String> warnings = new ArrayList<>();
-        boolean knowsOthers = here.record().hasSource()
-                || !SiteRecords.sitesKnownTo(here.record()).isEmpty();
-        if (knowsOthers && here.software() != Software.CURRENT) {
-            warnings.add(
-                    "this site has no timelines, so it tells histories apart only by samples of their content; once"
-                            + " all its members are upgraded and you will not downgrade them, run "
-                            + SuggestedCliCommands.finishUpgrade(here.site()));
-        } else if (knowsOthers && !here.keepsTermIds()) {
-            warnings.add(
-                    "this site has no term ids, so only a sample of keys can reveal a disk that was rolled back; once all"
-                            + " its members are upgraded and you will not downgrade them, run "
-                            + SuggestedCliCommands.finishUpgrade(here.site()));
-        }
-        if (knowsOthers && here.fitness().getSharedPrefixes() > 0 && !here.keepsTermIds()) {
-            warnings.add("this site shares prefixes, but a standby" + WITHOUT_INHERITANCE);
-        } else if (source != null
-                && source.fitness().getSharedPrefixes() > here.fitness().getSharedPrefixes()) {
-            warnings.add(
-                    here.keepsTermIds() && source.keepsTermIds()
-                            ? "this site is still copying the source's shared prefixes, and would not share them after a promotion"
-                            : "the source shares prefixes, but this site" + WITHOUT_INHERITANCE);
-        }
-        return warnings;
+        return source != null
+                        && source.fitness().getSharedPrefixes() > here.fitness().getSharedPrefixes()
+                ? List.of(
+                        "this site is still copying the source's shared prefixes, and would not share them after a promotion")
+                : List.of();
     }
 }

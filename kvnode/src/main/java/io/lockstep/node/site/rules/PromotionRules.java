@@ -130,10 +130,10 @@ public final class PromotionRules {
     private static Lead.Builder lead(SiteState here, long epoch, long above, Timeline fresh) {
         long seen = Math.max(here.revision(), above);
         long start = SiteRestoreRules.startOfPromotion(here.record(), seen, epoch, fresh.getStartedMillis());
-        Lead.Builder lead = Lead.newBuilder().setEpoch(epoch).setSkippedRevisions(start - here.revision());
-        return here.software().knowsTimelines()
-                ? lead.setTimeline(fresh.toBuilder().setCause(Timeline.Cause.PROMOTION))
-                : lead;
+        return Lead.newBuilder()
+                .setEpoch(epoch)
+                .setSkippedRevisions(start - here.revision())
+                .setTimeline(fresh.toBuilder().setCause(Timeline.Cause.PROMOTION));
     }
 
     /**

@@ -2,7 +2,6 @@ package io.lockstep.node.site.rules;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;
@@ -17,8 +16,7 @@ public final class RemoteSiteDescriptions {
     private RemoteSiteDescriptions() {}
 
     public static SiteState etcd(Site site, long revision) {
-        return new SiteState(
-                site, revision, SiteRecord.getDefaultInstance(), SiteFitness.getDefaultInstance(), Software.ETCD);
+        return new SiteState(site, revision, SiteRecord.getDefaultInstance(), SiteFitness.getDefaultInstance(), true);
     }
 
     public static SiteState state(SiteStatusResponse status, List<String> endpoints) {
@@ -27,7 +25,7 @@ public final class RemoteSiteDescriptions {
                 status.getHeader().getRevision(),
                 status.getRecord(),
                 status.getFitness(),
-                status.hasFitness() ? Software.CURRENT : Software.OLD);
+                false);
     }
 
     public static Site site(long clusterId, List<String> endpoints) {

@@ -64,7 +64,7 @@ public final class SiteLeaseFence {
         return confirms(standby, here)
                 ? Optional.empty()
                 : Optional.of(
-                        "it runs with --site-lease, but this site can't confirm that lease: upgrade all members of this site to 0.3.0 or newer");
+                        "it runs with --site-lease, but this site can't confirm that lease yet: it must follow that site, and have learned the lease");
     }
 
     /**

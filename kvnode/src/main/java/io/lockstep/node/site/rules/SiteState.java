@@ -14,31 +14,16 @@ import io.lockstep.proto.site.Timeline;
 import io.lockstep.proto.timeline.SiteHistoryRelation;
 import io.lockstep.proto.timeline.TimelineLists;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of a site, this one or another, as reported by one of its members. It is the input of all rules.
  *
  * @param site its cluster id, and the endpoints by which it is known
  * @param record a plain etcd has the default record, so it leads and knows no other site
+ * @param isEtcd whether the site is a plain etcd, which has no timelines and can't hand out its users
  */
-public record SiteState(Site site, long revision, SiteRecord record, SiteFitness fitness, SiteState.Software software) {
-    /** The software that a site runs, which decides whether it supports timelines. */
-    public enum Software {
-        ETCD,
-        /** At least one member runs a release without timelines. */
-        OLD,
-        /**
-         * All members support timelines, but may still be downgraded. The site starts to use timelines only after an
-         * operator's action, such as a switch.
-         */
-        UPGRADED,
-        CURRENT;
-
-        boolean knowsTimelines() {
-            return this == UPGRADED || this == CURRENT;
-        }
-    }
-
+public record SiteState(Site site, long revision, SiteRecord record, SiteFitness fitness, boolean isEtcd) {
     /** The value that means that there is no change to propose. */
     public static final SetSite NO_CHANGE = SetSite.getDefaultInstance();
 
@@ -54,7 +39,7 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
         return record.getTimelinesList();
     }
 
-    /** Returns the site's protection. Of a release before 0.9.0 or an etcd, only its users are known. */
+    /** Returns the site's protection. Of release 0.8.0 or an etcd, only its users are known. */
     public Protection protection() {
         return fitness.getProtection().toBuilder()
                 .setUsers(fitness.getAuthEnabled())
@@ -91,18 +76,15 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
         return record.getCopyFirst() || record.getCopiedRevision() > 0;
     }
 
-    /** Whether the site uses feature level 4, and so keeps term ids and can inherit shared prefixes. */
-    boolean keepsTermIds() {
-        return fitness.getFeatureLevel() >= FeatureLevel.TERM_IDS;
-    }
-
     /**
-     * Returns the history of a source as this site can store it. Term ids are left out if they would raise its level.
+     * Returns why this site's feature level is too low to replicate with it, and what to do; empty if it is not. Such a
+     * site may lack the timelines and term ids that reveal lost changes.
      */
-    History storable(SiteState source) {
-        return keepsTermIds()
-                ? source.history()
-                : source.history().toBuilder().clearMarks().build();
+    public Optional<String> tooOld() {
+        return isEtcd || fitness.getFeatureLevel() >= FeatureLevel.FLOOR
+                ? Optional.empty()
+                : Optional.of(name() + " is below feature level " + FeatureLevel.FLOOR + ": if it runs 0.8.0, run "
+                        + SuggestedCliCommands.finishUpgrade(site) + " with the kv of 0.8.0; otherwise upgrade it");
     }
 
     History history() {
@@ -119,7 +101,7 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
 
     SiteState withoutTimelines() {
         return new SiteState(
-                site, revision, record.toBuilder().clearTimelines().clearMarks().build(), fitness, software);
+                site, revision, record.toBuilder().clearTimelines().clearMarks().build(), fitness, isEtcd);
     }
 
     /** Returns a builder for a change that is rejected if the site's epoch has changed by the time it is applied. */

@@ -1,6 +1,5 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.node.state.apply.SiteRoleTransitions;
 import io.lockstep.proto.log.FollowSource;
@@ -73,7 +72,7 @@ public final class SourceHistoryRules {
                 ? SiteHistoryRelation.of(needed, source.history())
                 : here.relationTo(source);
         if (serves && source.revision() < needed.getRevision() && isSameStore(needed, source, relation)) {
-            // A source whose data was wiped has no timeline until all its members run. It need not be marked as
+            // A source whose data was wiped has no timeline for a moment. It need not be marked as
             // distrusted, because its first timeline will show that it is another store.
             boolean isNew = needed.getTimelinesCount() > 0 && source.timelines().isEmpty();
             return new Step.Refuse(
@@ -139,12 +138,16 @@ public final class SourceHistoryRules {
      * change would cancel the promotion.
      */
     public static SetSite distrust(SiteRecord here) {
-        return here.getPromoting()
-                ? SiteState.NO_CHANGE
-                : withSource(
-                        here,
-                        here.getSource().toBuilder().setClusterId(SiteHistoryRelation.DISTRUSTED),
-                        here.getEpoch());
+        if (here.getPromoting()) {
+            return SiteState.NO_CHANGE;
+        }
+        return SetSite.newBuilder()
+                .setKnownEpoch(here.getEpoch())
+                .setFollow(FollowSource.newBuilder()
+                        .setSource(here.getSource().toBuilder().setClusterId(SiteHistoryRelation.DISTRUSTED))
+                        .setEpoch(here.getEpoch())
+                        .setCopyFirst(here.getCopyFirst()))
+                .build();
     }
 
     /**
@@ -158,12 +161,6 @@ public final class SourceHistoryRules {
         long epoch = source.leads() ? Math.max(here.epoch(), source.epoch()) : here.epoch();
         Site.Builder site =
                 StandbyAuthRules.withProtection(record.getSource(), source).setClusterId(source.clusterId());
-        boolean needsLease =
-                here.software() == Software.UPGRADED && source.fitness().getLeaseMillis() > 0;
-        if (here.software() != Software.CURRENT && !needsLease) {
-            boolean isKnown = epoch == here.epoch() && record.getSource().equals(site.build());
-            return isKnown ? SiteState.NO_CHANGE : withSource(record, site, epoch);
-        }
         return learn(here, source, site, epoch);
     }
 
@@ -188,21 +185,11 @@ public final class SourceHistoryRules {
                         .setSource(site)
                         .setEpoch(epoch)
                         .addAllTimelines(source.timelines())
-                        .addAllMarks(here.storable(source).getMarksList())
+                        .addAllMarks(source.history().getMarksList())
                         .addAllOthers(SiteRecords.sitesKnownTo(source.record()))
                         .setLeaseMillis(source.fitness().getLeaseMillis()))
                 .build();
         SiteRecord after = new SiteRoleTransitions(record, here.clusterId(), here.revision()).after(learn);
         return after.equals(record) ? SiteState.NO_CHANGE : learn;
-    }
-
-    private static SetSite withSource(SiteRecord here, Site.Builder source, long epoch) {
-        return SetSite.newBuilder()
-                .setKnownEpoch(here.getEpoch())
-                .setFollow(FollowSource.newBuilder()
-                        .setSource(source)
-                        .setEpoch(epoch)
-                        .setCopyFirst(here.getCopyFirst()))
-                .build();
     }
 }

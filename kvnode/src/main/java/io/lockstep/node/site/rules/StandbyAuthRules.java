@@ -47,7 +47,7 @@ public final class StandbyAuthRules {
         if (gap == null) {
             return request;
         }
-        boolean canCopy = here.software().knowsTimelines() && source.software().knowsTimelines();
+        boolean canCopy = !source.isEtcd();
         FollowSiteRequest safe = gap.users() && canCopy && !hasUsers && !request.hasWithUsers()
                 ? request.toBuilder().setWithUsers(true).build()
                 : request;
@@ -149,10 +149,7 @@ public final class StandbyAuthRules {
      */
     public static Optional<SetSite> adoptUsers(SiteState here, SiteState source, boolean hasUsers) {
         SiteRecord record = here.record();
-        boolean isPossible = here.software() == SiteState.Software.CURRENT
-                && source.software().knowsTimelines()
-                && source.leads()
-                && !record.getPromoting();
+        boolean isPossible = !source.isEtcd() && source.leads() && !record.getPromoting();
         boolean isNeeded = record.getSource().getGuarded()
                 && !record.getCopiesUsers()
                 && gap(here).filter(ProtectionGap::users).isPresent();
@@ -184,10 +181,8 @@ public final class StandbyAuthRules {
         FollowSource.Builder follow = FollowSource.newBuilder()
                 .setSource(source)
                 .setEpoch(here.epoch())
-                .setCopyFirst(record.getCopyFirst());
-        if (here.software() == SiteState.Software.CURRENT) {
-            follow.setTerms(here.terms().setDeclined(record.getDeclined()));
-        }
+                .setCopyFirst(record.getCopyFirst())
+                .setTerms(here.terms().setDeclined(record.getDeclined()));
         return Optional.of(here.change().setFollow(follow).build());
     }
 

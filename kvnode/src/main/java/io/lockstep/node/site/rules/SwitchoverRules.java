@@ -2,7 +2,6 @@ package io.lockstep.node.site.rules;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.SetSite;
@@ -49,9 +48,7 @@ public final class SwitchoverRules {
         if (here.revision() - successor.revision() > MAX_BEHIND) {
             throw notReady("it is " + (here.revision() - successor.revision()) + " revisions behind");
         }
-        boolean handsOverShares = here.keepsTermIds() && successor.keepsTermIds();
-        if (handsOverShares
-                && successor.fitness().getSharedPrefixes() < here.fitness().getSharedPrefixes()) {
+        if (successor.fitness().getSharedPrefixes() < here.fitness().getSharedPrefixes()) {
             throw notReady("it is still copying the shared prefixes");
         }
         // The new epoch exceeds those of both sites, so that the successor can tell this switch from older ones.
@@ -59,12 +56,10 @@ public final class SwitchoverRules {
                 .setSource(successor.site().toBuilder()
                         .setGuarded(successor.record().getSource().getGuarded()))
                 .setEpoch(Math.max(here.epoch(), successor.epoch()) + 1)
-                .setHandsOverShares(handsOverShares);
-        if (here.software().knowsTimelines()) {
-            follow.setTerms(here.terms()
-                    .setLeaseMillis(successor.fitness().getLeaseMillis())
-                    .setCopiesUsers(successor.record().getCopiesUsers()));
-        }
+                .setHandsOverShares(true)
+                .setTerms(here.terms()
+                        .setLeaseMillis(successor.fitness().getLeaseMillis())
+                        .setCopiesUsers(successor.record().getCopiesUsers()));
         return here.change().setFollow(follow).build();
     }
 
@@ -86,25 +81,26 @@ public final class SwitchoverRules {
     }
 
     private static void requireFit(SiteState here, SiteState successor) {
+        successor.tooOld().ifPresent(why -> {
+            throw RemoteSiteDescriptions.refusal(why);
+        });
         SiteFitness fitness = successor.fitness();
         if (!fitness.getAlarm().isEmpty()) {
             throw RemoteSiteDescriptions.refusal(successor.name() + " could not accept writes, because of its alarm "
                     + fitness.getAlarm() + ": see \"kv alarm list --endpoints " + successor.name() + "\"");
         }
-        if (fitness.getMaxLeases() > 0 && here.fitness().getLeases() > fitness.getMaxLeases()) {
+        if (here.fitness().getLeases() > fitness.getMaxLeases()) {
             throw RemoteSiteDescriptions.refusal(
                     "this site has " + here.fitness().getLeases() + " leases, and " + successor.name()
                             + " can take over only " + fitness.getMaxLeases()
                             + ": revoke unused ones, or give its members as much memory as this site's");
         }
-        if (successor.software() != Software.OLD) {
-            ProtectionGap.of(here.protection(), successor.protection()).ifPresent(gap -> {
-                String forUsers = ProtectionGap.CREATE_USERS + ", or copy this site's with "
-                        + SuggestedCliCommands.followWithUsers(successor.site(), here.site());
-                throw RemoteSiteDescriptions.refusal(gap.describe("this site", successor.name())
-                        + ", so anybody could write there: " + gap.steps("that site", forUsers));
-            });
-        }
+        ProtectionGap.of(here.protection(), successor.protection()).ifPresent(gap -> {
+            String forUsers = ProtectionGap.CREATE_USERS + ", or copy this site's with "
+                    + SuggestedCliCommands.followWithUsers(successor.site(), here.site());
+            throw RemoteSiteDescriptions.refusal(gap.describe("this site", successor.name())
+                    + ", so anybody could write there: " + gap.steps("that site", forUsers));
+        });
     }
 
     private static KvException notReady(String why) {
@@ -147,12 +143,10 @@ public final class SwitchoverRules {
         if (!isTakenBack) {
             lead.addAllLeases(leases).setAllLeases(true);
         }
-        if (source.software() != Software.ETCD) {
+        if (!source.isEtcd()) {
             lead.setStandby(source.site()).setYielded(isTakenBack ? here.record() : source.record());
         }
-        if (here.software().knowsTimelines()) {
-            lead.setTimeline(fresh.toBuilder().setCause(Timeline.Cause.SWITCH));
-        }
+        lead.setTimeline(fresh.toBuilder().setCause(Timeline.Cause.SWITCH));
         return Optional.of(here.change().setLead(lead).build());
     }
 
@@ -176,10 +170,8 @@ public final class SwitchoverRules {
         FollowSource.Builder back = FollowSource.newBuilder()
                 .setSource(record.getSource())
                 .setEpoch(yieldedEpoch + 1)
-                .setCopyFirst(record.getCopyFirst());
-        if (here.software().knowsTimelines()) {
-            back.setTerms(here.terms().setDeclined(true));
-        }
+                .setCopyFirst(record.getCopyFirst())
+                .setTerms(here.terms().setDeclined(true));
         return here.change().setFollow(back).build();
     }
 }

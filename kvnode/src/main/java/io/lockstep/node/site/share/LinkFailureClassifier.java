@@ -30,6 +30,14 @@ final class LinkFailureClassifier {
         return of(Kind.REJECTED, name(peer) + " has sent a page of another prefix or site: " + CORRECT_ENDPOINTS);
     }
 
+    /** Without a head, a page could not reveal that the peer's disks were rolled back. */
+    static LinkFailure ofPageWithoutHead(Peer peer) {
+        return of(
+                Kind.REFUSED,
+                name(peer) + " sends no term ids. If this lasts, its feature level is too low: if it runs 0.8.0, run"
+                        + " kv upgrade finish there with the kv of 0.8.0; otherwise upgrade it");
+    }
+
     static LinkFailure ofExposure(Peer peer, String exposure) {
         return of(Kind.REJECTED, "the link to " + name(peer) + " does not start, because " + exposure);
     }
@@ -51,10 +59,7 @@ final class LinkFailureClassifier {
         String reason = CallFailureMessages.reason(failure);
         return switch (status.getCode()) {
             case UNIMPLEMENTED ->
-                of(
-                        Kind.REFUSED,
-                        site + " is an etcd or a Lockstep before 0.3.0, and can't share a prefix: upgrade it, or "
-                                + CORRECT_ENDPOINTS);
+                of(Kind.REFUSED, site + " is an etcd, and can't share a prefix: " + CORRECT_ENDPOINTS);
             case PERMISSION_DENIED ->
                 of(
                         Kind.REFUSED,

@@ -119,6 +119,10 @@ final class PullLinkStateMachine {
             onPullFailed(LinkFailureClassifier.ofForeignPage(peer), nowNanos);
             return;
         }
+        if (!page.hasHead()) {
+            onPullFailed(LinkFailureClassifier.ofPageWithoutHead(peer), nowNanos);
+            return;
+        }
         waiting = new Fetched(Objects.requireNonNull(pulling), page);
         pulling = null;
         Peer known = page.getReceiver();

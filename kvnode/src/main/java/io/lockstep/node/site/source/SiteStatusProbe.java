@@ -57,7 +57,7 @@ public final class SiteStatusProbe {
 
     private static SiteProbeResult serving(SiteState site, SourceHeadRevision head) {
         return SiteProbeResult.at(
-                new SiteState(site.site(), head.revision(), site.record(), site.fitness(), site.software()), true);
+                new SiteState(site.site(), head.revision(), site.record(), site.fitness(), site.isEtcd()), true);
     }
 
     private static CompletableFuture<SiteProbeResult> lookAtEtcd(

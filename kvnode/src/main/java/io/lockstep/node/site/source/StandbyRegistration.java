@@ -30,7 +30,7 @@ public final class StandbyRegistration {
     private record Refusal(Site site, String why, long nanos) {}
 
     public static boolean isPossibleAt(SiteState source) {
-        return source.leads() && source.software() != SiteState.Software.ETCD;
+        return source.leads() && !source.isEtcd();
     }
 
     /**

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
  * Decides which commands may be proposed. A command may be proposed only if every member supports the
  * {@link FeatureLevel} that the command needs.
  *
- * @param inUse the highest level that any command in the log has needed so far. It never decreases. As long as it is 1,
- *     members can be downgraded to the first release
+ * @param inUse the highest level that any command in the log has needed so far. It never decreases. Members can
+ *     be downgraded to the previous release as long as that supports it
  * @param members all members, each with the highest level that it has reported to support
  */
 public record ClusterFeatureLevel(int inUse, List<MemberRecord> members) {
@@ -18,19 +18,30 @@ public record ClusterFeatureLevel(int inUse, List<MemberRecord> members) {
     }
 
     /**
-     * Whether a command that needs this level may be proposed. The level in use is always allowed, because a member
-     * that can't execute it can't join.
+     * Whether a command that needs this level may be proposed. The floor and the level in use are always allowed,
+     * because a member that can't execute them is refused.
      */
     public boolean allows(int level) {
-        return level <= inUse || members.stream().allMatch(member -> executes(member, level));
+        return level <= Math.max(inUse, FeatureLevel.FLOOR)
+                || members.stream().allMatch(member -> executes(member, level));
     }
 
     private static boolean executes(MemberRecord member, int level) {
         return Integer.compareUnsigned(member.getMaxFeatureLevel(), level) >= 0;
     }
 
-    /** Whether any started member is too old to execute this level. */
-    public boolean hasStartedWithout(int level) {
+    /**
+     * Returns the level that a leader writes at least into each entry. A cluster has no release to go back to that is
+     * older than the one which bootstrapped it, so it uses that release's level from its first entry on.
+     *
+     * @param bootstrapLevel the level of the release with which the leader bootstrapped the cluster; 0 if it did not
+     */
+    public int minimum(int bootstrapLevel) {
+        int wanted = Math.min(bootstrapLevel, FeatureLevel.SUPPORTED);
+        return wanted <= FeatureLevel.FLOOR || hasStartedWithout(wanted) ? FeatureLevel.FLOOR : wanted;
+    }
+
+    private boolean hasStartedWithout(int level) {
         return members.stream().anyMatch(member -> member.getMaxFeatureLevel() != 0 && !executes(member, level));
     }
 

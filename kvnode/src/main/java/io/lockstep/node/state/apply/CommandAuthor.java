@@ -9,7 +9,7 @@ import io.lockstep.proto.log.Command;
 public final class CommandAuthor {
     private CommandAuthor() {}
 
-    /** Returns a text such as "user ada"; empty if the command came through a member of an older release. */
+    /** Returns a text such as "user ada"; empty if the stored command names no author. */
     public static String of(Command command) {
         if (!command.getUser().isEmpty()) {
             return "user " + command.getUser();

@@ -65,7 +65,7 @@ final class CommandExecutor {
     private final List<Runnable> releases = new ArrayList<>();
 
     private long changedBytes;
-    private int level;
+    private ExecutionRules rules = ExecutionRules.of(FeatureLevel.FIRST);
 
     CommandExecutor(StateDependencies dependencies, ApplyBatch batch, MvccWriter writer) {
         LeaseTable leaseTable = new LeaseTable(
@@ -100,18 +100,13 @@ final class CommandExecutor {
                 || ShareCommands.mayDropRows(command);
     }
 
-    /** Returns the feature level in use. */
-    int level() {
-        return level;
-    }
-
     void useLevel(int inUse) {
-        level = inUse;
-        shares.table().useLevel(inUse);
-        if (inUse >= FeatureLevel.WRITTEN_ONCE) {
+        rules = ExecutionRules.of(inUse);
+        shares.table().useTermIds(rules.recordsTermIds());
+        if (rules.storesLargeValuesApart()) {
             writer.storeLargeValuesApart();
         }
-        if (inUse >= FeatureLevel.WRITER_SHARES) {
+        if (rules.evictsByShare()) {
             deduplication.evictByShare();
         }
     }
@@ -140,8 +135,8 @@ final class CommandExecutor {
     Outcome execute(Command command, long entryTerm, boolean wantsAnswer) {
         term = entryTerm;
         answered = wantsAnswer;
-        writer.stamp(level >= FeatureLevel.STAMPS ? stampOf(command) : ChangeStamp.UNKNOWN);
-        if (level >= FeatureLevel.TERM_IDS && sites.needsTermId(term)) {
+        writer.stamp(rules.recordsStamps() ? stampOf(command) : ChangeStamp.UNKNOWN);
+        if (rules.recordsTermIds() && sites.needsTermId(term)) {
             beginTermId(command.getOrigin());
         }
         try {

@@ -12,9 +12,7 @@ import io.lockstep.node.state.mvcc.WriteQuotaCost;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Command.CommandCase;
 import io.lockstep.proto.log.CommandOrBuilder;
-import io.lockstep.proto.log.UpdateMember;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToIntFunction;
@@ -79,11 +77,9 @@ public record CommandKind(
         return switch (command) {
             case PUT ->
                 row(WRITES, (user, c) -> user.keys().put(c.getPut()), CommandExecutor::put)
-                        .withCost(c -> WriteQuotaCost.of(c.getPut()))
-                        .withLevel(c -> c.hasTtlLease() ? 3 : FeatureLevel.FIRST);
+                        .withCost(c -> WriteQuotaCost.of(c.getPut()));
             case DELETE_RANGE ->
-                row(WRITES, (user, c) -> user.keys().deleteRange(c.getDeleteRange()), CommandExecutor::deleteRange)
-                        .withLevel(c -> c.hasDeletionBounds() ? 2 : FeatureLevel.FIRST);
+                row(WRITES, (user, c) -> user.keys().deleteRange(c.getDeleteRange()), CommandExecutor::deleteRange);
             case TXN ->
                 row(WRITES, (user, c) -> user.keys().txn(c.getTxn()), CommandExecutor::txn)
                         .withCost(c -> WriteQuotaCost.of(c.getTxn()));
@@ -100,17 +96,15 @@ public record CommandKind(
             case EXPIRE_LEASE -> row(KEYS, MEMBERS_ONLY, (on, c) -> on.leases().expire(c.getExpireLease(), on.term()));
             case RENEW_LEASES -> row(OTHER, MEMBERS_ONLY, (on, c) -> on.leases().renew(c.getRenewLeases()));
 
+            // A leader of the previous release may be below the floor, and must still learn this member's level.
             case PUBLISH_MEMBER ->
-                row(CLUSTER, MEMBERS_ONLY, (on, c) -> on.members().publish(c.getPublishMember()));
+                row(CLUSTER, MEMBERS_ONLY, (on, c) -> on.members().publish(c.getPublishMember()))
+                        .withLevel(c -> FeatureLevel.FIRST);
             case ADVANCE_MEMBER ->
                 row(CLUSTER, MEMBERS_ONLY, (on, c) -> on.members().advance(c.getAdvanceMember()));
-            case ADD_MEMBER ->
-                row(CLUSTER, ROOT, (on, c) -> on.members().add(c.getAddMember()))
-                        .withLevel(c -> levelOf(c.getAddMember().getPeerUrlsList()));
+            case ADD_MEMBER -> row(CLUSTER, ROOT, (on, c) -> on.members().add(c.getAddMember()));
             case REMOVE_MEMBER -> row(CLUSTER, ROOT, (on, c) -> on.members().remove(c.getRemoveMember()));
-            case UPDATE_MEMBER ->
-                row(CLUSTER, ROOT, (on, c) -> on.members().update(c.getUpdateMember()))
-                        .withLevel(c -> levelOf(c.getUpdateMember()));
+            case UPDATE_MEMBER -> row(CLUSTER, ROOT, (on, c) -> on.members().update(c.getUpdateMember()));
             case PROMOTE_MEMBER -> row(CLUSTER, ROOT, (on, c) -> on.members().promote(c.getPromoteMember()));
             case ALARM -> row(CLUSTER, ROOT, (on, c) -> on.alarms().change(c.getAlarm()));
 
@@ -134,57 +128,44 @@ public record CommandKind(
 
             // Each write of a batch has its own permission and cost. The batch itself needs only a user who was
             // authenticated at the current auth revision.
-            case BATCH ->
-                row(KEYS, (user, c) -> user.keys(), CommandExecutor::batch).withLevel(c -> 3);
+            case BATCH -> row(KEYS, (user, c) -> user.keys(), CommandExecutor::batch);
             case FORGET_WRITERS ->
-                row(OTHER, MEMBERS_ONLY, (on, c) -> on.deduplication().expire(c.getForgetWriters()))
-                        .withLevel(c -> 3);
+                row(OTHER, MEMBERS_ONLY, (on, c) -> on.deduplication().expire(c.getForgetWriters()));
             case ADD ->
                 row(WRITES, (user, c) -> user.keys().add(c.getAdd()), CommandExecutor::add)
-                        .withCost(c -> WriteQuotaCost.of(c.getAdd()))
-                        .withLevel(c -> c.getAdd().getTtl() == 0 ? 3 : 4);
+                        .withCost(c -> WriteQuotaCost.of(c.getAdd()));
 
             // The next two groups serve standby sites and shared prefixes, and a single cluster works without them.
             case SET_SITE ->
                 row(CLUSTER, ROOT, CommandExecutor::setSite)
-                        .withLevel(c -> SiteRoleTransitions.levelOf(c.getSetSite()));
+                        .withLevel(
+                                c -> Math.max(FeatureLevel.FLOOR, c.getSetSite().getFeatureLevel()));
             case FOLLOW ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().follow(c.getFollow()))
-                        .withCost(c -> WriteQuotaCost.ofChanges(RevisionEvents.of(c.getFollow())))
-                        .withLevel(StandbyChangeApplier::featureLevel);
+                        .withCost(c -> WriteQuotaCost.ofChanges(RevisionEvents.of(c.getFollow())));
             case PLACE ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().place(c.getPlace()))
                         .withCost(c ->
-                                WriteQuotaCost.ofCopies(c.getPlace().getKeys().getPresentList()))
-                        .withLevel(StandbyChangeApplier::featureLevel);
-            case COPY_USERS ->
-                row(OTHER, MEMBERS_ONLY, (on, c) -> on.sites().copyUsers(c.getCopyUsers(), on.auth()))
-                        .withLevel(c -> 3);
+                                WriteQuotaCost.ofCopies(c.getPlace().getKeys().getPresentList()));
+            case COPY_USERS -> row(OTHER, MEMBERS_ONLY, (on, c) -> on.sites().copyUsers(c.getCopyUsers(), on.auth()));
             case INHERIT ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().inherit(c, on.shares()))
                         .withCost(c -> c.getInherit().getRows().getPagesList().stream()
                                 .mapToLong(page -> page.getRowsCount() == 0 ? 0 : page.getSerializedSize())
-                                .sum())
-                        .withLevel(c -> FeatureLevel.TERM_IDS);
+                                .sum());
 
-            case CHANGE_SHARE ->
-                row(CLUSTER, ROOT, CommandExecutor::changeShare)
-                        .withLevel(c -> c.getChangeShare().hasTerms() ? 4 : 3);
+            case CHANGE_SHARE -> row(CLUSTER, ROOT, CommandExecutor::changeShare);
             case MERGE_PAGE ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.shares().merge(c))
-                        .withCost(c -> WriteQuotaCost.of(c.getMergePage()))
-                        .withLevel(c -> 3);
-            case TEND_SHARE ->
-                row(KEYS, MEMBERS_ONLY, (on, c) -> on.shares().collectGarbage(c))
-                        .withLevel(c -> 3);
+                        .withCost(c -> WriteQuotaCost.of(c.getMergePage()));
+            case TEND_SHARE -> row(KEYS, MEMBERS_ONLY, (on, c) -> on.shares().collectGarbage(c));
             case RESOLVE ->
                 row(
                                 KEYS,
                                 (user, c) ->
                                         user.keys().requireWrite(c.getResolve().getKey(), ByteString.EMPTY),
                                 (on, c) -> on.shares().resolve(c))
-                        .withCost(c -> WriteQuotaCost.of(c.getResolve()))
-                        .withLevel(c -> 3);
+                        .withCost(c -> WriteQuotaCost.of(c.getResolve()));
 
             case COMMAND_NOT_SET ->
                 row(OTHER, MEMBERS_ONLY, (on, c) -> {
@@ -192,27 +173,6 @@ public record CommandKind(
                             "the log holds a command that this software does not know: update this node's software");
                 });
         };
-    }
-
-    private static int levelOf(UpdateMember update) {
-        if (update.getMoves()) {
-            return FeatureLevel.MOVES;
-        }
-        return update.getOnlyScheme() ? 3 : levelOf(update.getPeerUrlsList());
-    }
-
-    /**
-     * Returns the feature level that these peer URLs need: 2 for IPv6, 3 for an underscore, and 6 for several. An older node
-     * would stop on such an address in the member list, or dial only the first.
-     */
-    private static int levelOf(List<String> peerUrls) {
-        if (peerUrls.size() > 1) {
-            return FeatureLevel.MOVES;
-        }
-        if (peerUrls.stream().anyMatch(url -> url.indexOf('_') >= 0)) {
-            return 3;
-        }
-        return peerUrls.stream().anyMatch(url -> url.indexOf('[') >= 0) ? 2 : FeatureLevel.FIRST;
     }
 
     private static final Map<CommandCase, CommandKind> ROWS = new EnumMap<>(CommandCase.class);
@@ -223,9 +183,9 @@ public record CommandKind(
         }
     }
 
-    /** Returns the row of a command that needs no space, and that every release can execute. */
+    /** Returns the row of a command that needs no space, and that the previous release can execute. */
     private static CommandKind row(Effect effect, Permission permission, Execution execution) {
-        return new CommandKind(effect, permission, execution, command -> 0, command -> FeatureLevel.FIRST);
+        return new CommandKind(effect, permission, execution, command -> 0, command -> FeatureLevel.FLOOR);
     }
 
     private CommandKind withCost(ToLongFunction<CommandOrBuilder> bytes) {

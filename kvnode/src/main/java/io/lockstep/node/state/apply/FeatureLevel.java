@@ -12,26 +12,15 @@ import io.lockstep.proto.log.CommandOrBuilder;
  * {@link ClusterFeatureLevel}. {@link CommandKind} specifies which level each command needs.
  */
 public final class FeatureLevel {
-    /** The level of the first release. Level 0 in a batch means the same. */
+    /** The level of an empty state. Level 0 in a batch means the same. */
     public static final int FIRST = 1;
 
-    /** The level from which a site keeps a list of its timelines. */
-    public static final int TIMELINES = 3;
-
-    /** The level from which a store records a random id for each term, and a standby inherits shared prefixes. */
-    public static final int TERM_IDS = 4;
-
-    /** The level from which the log is kept in segments, and the state keeps large values apart from their keys. */
-    public static final int WRITTEN_ONCE = 4;
-
-    /** The level from which history says who made each change and when, and the log can be archived. */
-    public static final int STAMPS = 4;
-
-    /** The level from which a full deduplication table evicts entries of the user who has the largest share of it. */
-    public static final int WRITER_SHARES = 5;
-
-    /** The level from which a member can change its peer address, and have several. */
-    public static final int MOVES = 6;
+    /**
+     * The lowest level at which a cluster serves: that of the previous release. A leader writes at least this level into
+     * every entry, so its first entry raises a lower level. That needs only a majority, and is safe because members
+     * refuse peers whose release lacks this level. Lower levels occur only in stored data: see {@link ExecutionRules}.
+     */
+    public static final int FLOOR = 6;
 
     /** The level from which a restored or recovered cluster skips revisions without compacting its history. */
     public static final int GAPS = 7;

@@ -109,6 +109,7 @@ final class MemberCommands {
     MemberList update(UpdateMember update) {
         MemberRecord member = present(update.getMemberId());
         requireFree(StateMetadataRows.members(batch), update.getPeerUrlsList(), update.getMemberId());
+        // Only stored commands below feature level 6 lack the flag "moves".
         boolean same = member.getPeerUrlsList().equals(update.getPeerUrlsList());
         boolean onlyScheme =
                 update.getOnlyScheme() && MembershipQuorumChecks.needsOtherScheme(member, update.getPeerUrlsList());
@@ -225,10 +226,8 @@ final class MemberCommands {
     /**
      * Whether the member's software can't execute a level that is in use.
      *
-     * <p>Members of the first release read another field, {@code max_feature_level}, and compare it with the highest level that all members
-     * ever knew. That is too strict, so newer members put a value there that always passes, and the true level into {@code executes_level}.
-     * Both kinds of members still decide alike: {@code executes_level} rejects nobody before a higher level is in use, and after that no
-     * member of the first release executes commands.
+     * <p>A claim that release 0.1.0 stored has no {@code executes_level}. That release compared {@code max_feature_level}
+     * with the highest level that all members ever knew.
      */
     private boolean isTooOld(ClaimMember claim) {
         return claim.getExecutesLevel() == 0

@@ -86,7 +86,7 @@ public final class MembershipQuorumChecks {
     }
 
     /** Returns whether the member has a fixed address, and these URLs differ from its own only in the scheme. */
-    public static boolean needsOtherScheme(MemberRecord member, List<String> urls) {
+    static boolean needsOtherScheme(MemberRecord member, List<String> urls) {
         return hasFixedAddress(member)
                 && !member.getPeerUrlsList().equals(urls)
                 && member.getPeerUrlsList().stream()

@@ -33,6 +33,17 @@ public record OfflineStateSummary(long clusterId, List<MemberRecord> members, bo
         return current(directory).map(OfflineStateSummary::read);
     }
 
+    /**
+     * Like {@link #in}, but empty unless the state's feature level is below the floor. It opens no other database.
+     */
+    public static Optional<OfflineStateSummary> ifBelowFloor(Path directory) throws IOException {
+        int floor = StateFormatVersion.of(FeatureLevel.FLOOR);
+        return Files.isDirectory(directory)
+                        && StateDirectory.open(directory).format().orElse(floor) < floor
+                ? in(directory)
+                : Optional.empty();
+    }
+
     private static Optional<Path> current(Path directory) {
         return Files.isDirectory(directory) ? StateDirectory.open(directory).current() : Optional.empty();
     }

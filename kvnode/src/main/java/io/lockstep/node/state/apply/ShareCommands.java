@@ -116,7 +116,7 @@ final class ShareCommands implements VisibleKeyWriter {
                     "this site accepts no writes, so it can't share a prefix: use the site that leads, "
                             + SiteRefusal.givenAddresses(site));
         }
-        if (site.getRole() == SiteRecord.Role.FOLLOWS && table.level() >= FeatureLevel.TERM_IDS) {
+        if (site.getRole() == SiteRecord.Role.FOLLOWS && table.usesTermIds()) {
             throw new KvException.Rejected(
                     KvError.SHARE_REFUSED,
                     "this site is a standby, and takes its shared prefixes from the site that leads: change them there, at "
@@ -135,7 +135,7 @@ final class ShareCommands implements VisibleKeyWriter {
             beforeFollowing(change.getFollow(), site);
         } else if (change.getSuperseded().getWillDropShares()) {
             table.requireMayFollow(false);
-        } else if (change.hasLead() && table.level() >= FeatureLevel.TERM_IDS) {
+        } else if (change.hasLead() && table.usesTermIds()) {
             if (change.getLead().getTimeline().getCause() == Timeline.Cause.DETACH) {
                 table.dropAll(); // the source continues to share under this name
             } else {

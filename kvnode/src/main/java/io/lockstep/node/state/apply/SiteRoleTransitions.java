@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * The record's <em>epoch</em> never decreases, and a site needs a higher epoch to replace another site as the leading
  * site.
  *
- * <p>For compatibility, a command of feature level 2 must produce the same record as it does in release 0.2.0. This is
- * the case because the fields that were added in level 3 stay empty until a command of level 3 has been applied.
+ * <p>Stored commands below feature level 3 have no timelines and no terms. They must yield the same record as in the
+ * release that wrote them, so the fields for those stay empty until a command has set them.
  */
 public final class SiteRoleTransitions {
     /** A small limit is enough, because operators set up standbys by hand. */
@@ -41,21 +41,6 @@ public final class SiteRoleTransitions {
         this.now = now;
         this.clusterId = clusterId;
         this.revision = revision;
-    }
-
-    /** Returns the feature level that a member needs to apply the change. */
-    static int levelOf(SetSite change) {
-        boolean needsTimelines = switch (change.getChangeCase()) {
-            case FOLLOW -> change.getFollow().hasTerms();
-            case LEAD -> change.getLead().hasTimeline();
-            case LEARN, BEGIN, PROMOTING -> true;
-            case SUPERSEDED, STANDBY, CHANGE_NOT_SET -> false;
-        };
-        boolean needsMarks = change.getLearn().getMarksCount() > 0
-                || change.getFollow().getHandsOverShares()
-                || change.getFollow().getTerms().getOrderedCopy().getMarksCount() > 0;
-        int needed = needsTimelines ? FeatureLevel.TIMELINES : 2;
-        return Math.max(needsMarks ? FeatureLevel.TERM_IDS : needed, change.getFeatureLevel());
     }
 
     /**
@@ -131,7 +116,7 @@ public final class SiteRoleTransitions {
         long skipped = change.getSkippedRevisions();
         require(skipped >= 0, "revisions can't be skipped backwards");
         if (change.getTimeline().getCause() == Timeline.Cause.DETACH) {
-            // The epoch stays, because a source of release 0.2.0 would mistake a higher one for a promotion.
+            // The epoch stays, because the source continues to lead.
             return withTimeline(SiteRecord.newBuilder().setEpoch(now.getEpoch()), now.getTimelinesList(), change);
         }
         requireNew(change.getEpoch());

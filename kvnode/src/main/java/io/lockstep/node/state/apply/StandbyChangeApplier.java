@@ -9,12 +9,10 @@ import io.lockstep.node.state.lease.LeaseTable;
 import io.lockstep.node.state.mvcc.MvccWriter;
 import io.lockstep.node.state.mvcc.StandbyCopyWriter;
 import io.lockstep.node.state.mvcc.StoredKeyValue;
-import io.lockstep.proto.log.CommandOrBuilder;
 import io.lockstep.proto.log.Follow;
 import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.PlacedChanges;
 import io.lockstep.proto.log.PlacedKeys;
-import io.lockstep.proto.log.SourceLease;
 import java.util.Collection;
 import java.util.List;
 
@@ -32,19 +30,6 @@ final class StandbyChangeApplier {
         this.writer = writer;
         this.copy = new StandbyCopyWriter(writer);
         this.leases = leases;
-    }
-
-    /** Returns the feature level of a {@code Follow} or {@code Place} command. */
-    static int featureLevel(CommandOrBuilder command) {
-        if (command.getFollow().getMark() != 0 || command.getPlace().getMark() != 0) {
-            return FeatureLevel.TERM_IDS;
-        }
-        boolean replacesLease = command.getFollow().getLeasesList().stream().anyMatch(SourceLease::getReplaces)
-                || command.getPlace().getKeys().getLeasesList().stream().anyMatch(SourceLease::getReplaces);
-        boolean namesTimeline =
-                command.getFollow().getTimeline() != 0 || command.getPlace().getTimeline() != 0;
-        PlacedChanges last = command.getPlace().getComplete();
-        return replacesLease || namesTimeline || last.getAsPlaced() || last.getUnknown() ? 3 : 2;
     }
 
     /**

@@ -4,7 +4,7 @@ package io.lockstep.node.state.apply;
  * The format version of a state, which determines the releases that may open it. The version is stored in the state's
  * directory, in its database and in backups.
  *
- * <p>The first release accepts only version 2, and checks the version before it opens the database. The version
+ * <p>Every release checks the version before it opens the database. The version
  * increases together with the {@link FeatureLevel} in use. Each member raises its version just before it executes the
  * first command of a new level.
  *

@@ -129,7 +129,7 @@ public final class StateRestorer {
 
     /**
      * Adapts the database to the new cluster and returns its format. The format is never lowered, since the backup may
-     * hold commands that the first release does not know.
+     * hold data that an older release does not know.
      */
     private static int change(Database database, Changes changes) {
         StateMetadataRows.Identity found = StateMetadataRows.identity(database);
@@ -144,7 +144,7 @@ public final class StateRestorer {
                 new SiteRestoreRules(StateMetadataRows.site(database), found.clusterId(), before.current());
         boolean isForced = changes.cause() == Cause.FORCED;
         long skipped = isForced && !SiteRestoreRules.maySkip(site.now()) ? 0 : changes.bumpRevisions();
-        // A recovery does not raise the level, since its other members may run an older release.
+        // A recovery keeps the format, so that the previous release can still run the recovered cluster.
         boolean leavesGap = changes.jump() == Jump.KEEPS_HISTORY && skipped > 0 && found.format() >= GAPS_FORMAT;
         SiteRecord record = site(site, skipped, changes, leavesGap);
         // The users in a leading site's backup are the source's, and would otherwise outlive their deletion there.

@@ -13,14 +13,12 @@ import java.nio.charset.StandardCharsets;
  * command, which holds its proposer's random boot id.
  */
 final class OriginIdGenerator {
-    private static final int TERM_IDS_LEVEL = 4;
     private static final int SECRET_BYTES = 16;
 
     private OriginIdGenerator() {}
 
-    /** Returns the record with an origin, and from feature level 4 on also with a term id and a secret. */
-    static Share completed(Share share, Command command, int level) {
-        boolean hasMarks = level >= TERM_IDS_LEVEL;
+    /** Returns the record with an origin, and if {@code hasMarks} also with a term id and a secret. */
+    static Share completed(Share share, Command command, boolean hasMarks) {
         if (share.getOrigin() != 0 && !(hasMarks && share.getSecret().isEmpty())) {
             return share;
         }

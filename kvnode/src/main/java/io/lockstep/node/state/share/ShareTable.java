@@ -41,7 +41,7 @@ public final class ShareTable {
     private List<Share> kept;
     private List<Share> shares;
 
-    private int level;
+    private boolean usesTermIds;
 
     /** A client's change of one key. A null value stands for an absent key. */
     public record Write(
@@ -63,16 +63,16 @@ public final class ShareTable {
         return shares;
     }
 
-    /** Returns the feature level in use. */
-    public int level() {
-        return level;
+    /** False only while log entries below feature level 4 are replayed. */
+    public boolean usesTermIds() {
+        return usesTermIds;
     }
 
-    public void useLevel(int inUse) {
-        level = inUse;
+    public void useTermIds(boolean uses) {
+        usesTermIds = uses;
     }
 
-    /** Called at a leading site before the first command of each term, from feature level 4 on. */
+    /** Called at a leading site before the first command of each term, if it {@link #usesTermIds}. */
     public void beginTerm(long mark) {
         shares.forEach(share -> put(SiteRollbackDetector.withTermId(share, mark)));
     }
@@ -339,7 +339,7 @@ public final class ShareTable {
     }
 
     private Share withOrigin(Share share, Command command) {
-        return OriginIdGenerator.completed(share, command, level);
+        return OriginIdGenerator.completed(share, command, usesTermIds);
     }
 
     private Share put(Share share) {

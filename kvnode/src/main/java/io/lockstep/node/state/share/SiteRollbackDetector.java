@@ -64,7 +64,7 @@ final class SiteRollbackDetector {
     }
 
     /**
-     * Whether a peer's record of this site shows that the site was rolled back. Peers of older releases have no head.
+     * Whether a peer's record of this site shows that the site was rolled back. A record from below feature level 4 has no head.
      */
     static boolean showsRollback(Peer known, Share share) {
         Head head = known.getHead();

@@ -16,7 +16,7 @@ final class WritePathWarmUpTest {
 
     private CompletableFuture<?> propose(Command.Builder command, long deadlineNanos) {
         assertThat(command.getRenewLeases().getLeasesList()).isEmpty();
-        assertThat(FeatureLevel.neededBy(command)).isEqualTo(FeatureLevel.FIRST);
+        assertThat(FeatureLevel.neededBy(command)).isEqualTo(FeatureLevel.FLOOR);
         proposed.add(new CompletableFuture<>());
         return proposed.get(proposed.size() - 1);
     }

@@ -53,8 +53,7 @@ class AuthenticateHandlerTest {
 
     private JwtTokens signTokens() throws IOException {
         JwtKeys keys = JwtKeys.load("HS256", null, Files.writeString(dir.resolve("secret"), "x".repeat(32)));
-        JwtTokens tokens = new JwtTokens(
-                keys, Duration.ofMinutes(5), System::currentTimeMillis, new JwtTokens.Issuers(1, () -> false));
+        JwtTokens tokens = new JwtTokens(keys, Duration.ofMinutes(5), System::currentTimeMillis, 1);
         node.authentication = new AuthenticationMethods(tokens, node.authentication.passwords(), false);
         return tokens;
     }

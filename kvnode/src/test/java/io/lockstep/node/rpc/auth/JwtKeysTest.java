@@ -61,8 +61,7 @@ class JwtKeysTest {
     }
 
     private static void assertGood(JwtKeys keys) {
-        JwtTokens tokens = new JwtTokens(
-                keys, Duration.ofMinutes(5), System::currentTimeMillis, new JwtTokens.Issuers(1, () -> false));
+        JwtTokens tokens = new JwtTokens(keys, Duration.ofMinutes(5), System::currentTimeMillis, 1);
         assertThat(tokens.principal(tokens.issue("ann", USERS), USERS)).isEqualTo(new Principal("ann", 7));
     }
 

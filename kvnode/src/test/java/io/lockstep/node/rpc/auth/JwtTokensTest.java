@@ -55,15 +55,13 @@ class JwtTokensTest {
     Path dir;
 
     private long nowMillis = 1_000_000_000_000L;
-    private boolean firstRelease;
 
     private JwtTokens tokens(String method) throws Exception {
         return tokens(keys(method), 1);
     }
 
     private JwtTokens tokens(JwtKeys keys, long clusterId) {
-        return new JwtTokens(
-                keys, Duration.ofMinutes(5), () -> nowMillis, new JwtTokens.Issuers(clusterId, () -> firstRelease));
+        return new JwtTokens(keys, Duration.ofMinutes(5), () -> nowMillis, clusterId);
     }
 
     private JwtKeys keys(String method) throws Exception {
@@ -190,9 +188,8 @@ class JwtTokensTest {
                 .isNull();
     }
 
-    /** Its members issue tokens without a word of their log-in, and take ours. */
     @Test
-    void token_ofTheFirstRelease_countsWhileAMemberHasItAndAtItsOwnRevision() throws Exception {
+    void token_withoutTheDigestOfALogIn_isRefused() throws Exception {
         JwtTokens tokens = tokens("HS256");
         SignedJWT old = new SignedJWT(
                 new JWSHeader(JWSAlgorithm.HS256),
@@ -204,10 +201,6 @@ class JwtTokensTest {
         old.sign(new MACSigner(SECRET.getBytes(StandardCharsets.UTF_8)));
 
         assertThat(tokens.principal(old.serialize(), USERS)).isNull();
-        firstRelease = true;
-        assertThat(tokens.principal(old.serialize(), USERS)).isEqualTo(new Principal("ann", 7));
-        assertThat(tokens.principal(old.serialize(), KnownUsers.at(6, "ann", "as stored")))
-                .isNull();
     }
 
     @Test

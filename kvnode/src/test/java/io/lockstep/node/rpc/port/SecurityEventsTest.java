@@ -72,8 +72,7 @@ final class SecurityEventsTest {
         String hash = BCrypt.withDefaults().hashToString(4, "right".toCharArray());
         node.permissions = KnownUsers.at(7, "ann", hash, "root", hash);
         JwtKeys keys = JwtKeys.load("HS256", null, Files.writeString(dir.resolve("secret"), "x".repeat(32)));
-        JwtTokens tokens = new JwtTokens(
-                keys, Duration.ofHours(1), System::currentTimeMillis, new JwtTokens.Issuers(1, () -> false));
+        JwtTokens tokens = new JwtTokens(keys, Duration.ofHours(1), System::currentTimeMillis, 1);
         node.authentication = new AuthenticationMethods(tokens, node.authentication.passwords(), false);
         port = new TestPort(node, TestPort.LIMITS, HttpLimits.of(TestPort.LIMITS), Optional.empty());
         Metadata metadata = new Metadata();

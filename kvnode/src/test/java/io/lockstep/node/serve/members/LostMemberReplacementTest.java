@@ -71,7 +71,7 @@ class LostMemberReplacementTest {
     }
 
     @Test
-    void lostLearner_isNamedRemovedAndAddedOnceByCommandsOfTheFirstRelease() {
+    void lostLearner_isNamedRemovedAndAddedOnceWithoutRaisingTheLevel() {
         founders(3);
         change(1, member -> member.setLearner(true));
 
@@ -90,7 +90,7 @@ class LostMemberReplacementTest {
         assertThat(add.getAddMember().getLearner()).isTrue();
         assertThat(command()).as("after a crash, the same member is added").contains(add);
         assertThat(List.of(remove, add))
-                .allMatch(command -> command.getByCluster() && FeatureLevel.neededBy(command) == 1);
+                .allMatch(command -> command.getByCluster() && FeatureLevel.neededBy(command) == FeatureLevel.FLOOR);
 
         gone.add(add.getAddMember().getMemberId());
         assertThat(ask()).as("an operator has removed the successor").isEmpty();

@@ -35,9 +35,10 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
     final List<Integer> featureLevels = new CopyOnWriteArrayList<>();
 
     volatile ClusterFeatureLevel cluster = new ClusterFeatureLevel(1, List.of());
+    volatile int bootstrapLevel;
     volatile boolean inLongCommand;
     private volatile CompletableFuture<ByteString> leaderAnswer;
-    /** The answers to the next queries. Later ones fail as with a leader of 0.6.0. */
+    /** The answers to the next queries. Later ones fail. */
     final Queue<Function<ByteString, CompletableFuture<ByteString>>> queryAnswers = new ConcurrentLinkedQueue<>();
 
     private Proposer proposer;
@@ -121,10 +122,15 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
         return cluster;
     }
 
+    @Override
+    public int bootstrapLevel() {
+        return bootstrapLevel;
+    }
+
     /** Levels that no software has: a put with a lease demands as much as the lease's id. */
     @Override
     public int neededBy(CommandOrBuilder command) {
-        return Math.max(FeatureLevel.FIRST, (int) command.getPut().getLease());
+        return Math.max(FeatureLevel.FLOOR, (int) command.getPut().getLease());
     }
 
     @Override

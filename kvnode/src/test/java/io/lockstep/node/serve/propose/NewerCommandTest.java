@@ -10,6 +10,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.forward.ForwardResponse;
 import io.lockstep.proto.log.Command;
@@ -23,9 +24,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Commands that need a higher feature level than the first: see {@link FakeLog#neededBy}. */
+/** Commands that need a higher feature level than the floor: see {@link FakeLog#neededBy}. */
 class NewerCommandTest {
+    private static final int FLOOR = FeatureLevel.FLOOR;
+    private static final int NEXT = FLOOR + 1;
+
     private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
     private final FakeLog log = new FakeLog(1);
     private final Proposer proposer = new Proposer(
@@ -49,7 +55,7 @@ class NewerCommandTest {
 
     /** Two members; the first one knows it all. */
     private void otherKnows(int level) {
-        log.cluster = new ClusterFeatureLevel(1, List.of(member("m1", 9), member("m2", level)));
+        log.cluster = new ClusterFeatureLevel(1, List.of(member("m1", NEXT + 2), member("m2", level)));
     }
 
     private static MemberRecord member(String name, int level) {
@@ -81,19 +87,19 @@ class NewerCommandTest {
     @Test
     void propose_aMemberCannotExecuteIt_isRefusedWithThatMemberUntilItIsUpdated() throws Exception {
         proposer.start(sender);
-        otherKnows(1);
-        assertRefused(propose(2), KvError.NOT_ALL_UPDATED.text() + ": m2 (2, runs 0.1)");
-        assertThat(propose(1).get(60, TimeUnit.SECONDS).rejection()).isNull();
-        otherKnows(2);
-        assertThat(propose(2).get(60, TimeUnit.SECONDS).rejection()).isNull();
+        otherKnows(FLOOR);
+        assertRefused(propose(NEXT), KvError.NOT_ALL_UPDATED.text() + ": m2 (2, runs 0." + FLOOR + ")");
+        assertThat(propose(FLOOR).get(60, TimeUnit.SECONDS).rejection()).isNull();
+        otherKnows(NEXT);
+        assertThat(propose(NEXT).get(60, TimeUnit.SECONDS).rejection()).isNull();
         assertThat(log.applied()).hasSize(2);
     }
 
     @Test
     void propose_memberWentBackWhileItWaited_isRefused() {
-        otherKnows(2);
-        CompletableFuture<CommandResult> waiting = propose(2);
-        otherKnows(1);
+        otherKnows(NEXT);
+        CompletableFuture<CommandResult> waiting = propose(NEXT);
+        otherKnows(FLOOR);
         proposer.start(sender);
         assertRefused(waiting, KvError.NOT_ALL_UPDATED.text());
         assertThat(log.applied()).isEmpty();
@@ -101,19 +107,32 @@ class NewerCommandTest {
 
     @Test
     void entry_commandsOfSeveralLevels_saysTheHighest() throws Exception {
-        otherKnows(9);
-        List<CompletableFuture<CommandResult>> calls = List.of(propose(1), propose(3), propose(2), propose(1));
+        otherKnows(NEXT + 2);
+        List<CompletableFuture<CommandResult>> calls =
+                List.of(propose(FLOOR), propose(NEXT + 1), propose(NEXT), propose(FLOOR));
         CompletableFuture<ByteString> forwarded =
-                proposer.onForwarded(2, forward(1, 2).toByteString());
+                proposer.onForwarded(2, forward(1, NEXT).toByteString());
         proposer.start(sender);
         for (CompletableFuture<CommandResult> call : calls) {
             call.get(60, TimeUnit.SECONDS);
         }
         forwarded.get(60, TimeUnit.SECONDS);
-        assertThat(log.featureLevels).as("an announcement, and one entry").containsExactly(0, 3);
+        assertThat(log.featureLevels).as("an announcement, and one entry").containsExactly(FLOOR, NEXT + 1);
     }
 
-    /** As a member packs it. */
+    @ParameterizedTest(name = "bootstrapped at {0}, the other member has published {1}: level {2}")
+    @CsvSource({"0, 1, 6", "0, 0, 6", "0, 7, 6", "4, 7, 6", "7, 0, 7", "7, 6, 6"})
+    void firstEntry_atALowerLevel_raisesItWithoutWaitingForTheOtherMember(int bootstrapLevel, int other, int level) {
+        otherKnows(other);
+        log.bootstrapLevel = bootstrapLevel;
+
+        proposer.start(sender);
+
+        await().until(() -> !log.featureLevels.isEmpty());
+        assertThat(log.featureLevels).containsExactly(level);
+    }
+
+    /** As a member of the previous release packs it. */
     private static ForwardRequest forward(long term, int level) {
         return ForwardRequest.newBuilder()
                 .setTerm(term)
@@ -129,10 +148,10 @@ class NewerCommandTest {
 
     @Test
     void forwarded_aMemberCannotExecuteIt_isRefusedByTheLeader() throws Exception {
-        otherKnows(1);
+        otherKnows(FLOOR);
         proposer.start(sender);
         ByteString answer =
-                proposer.onForwarded(2, forward(1, 2).toByteString()).get(60, TimeUnit.SECONDS);
+                proposer.onForwarded(2, forward(1, NEXT).toByteString()).get(60, TimeUnit.SECONDS);
         assertThat(ForwardResponse.parseFrom(answer))
                 .isEqualTo(ForwardResponse.newBuilder()
                         .setOutcome(ForwardResponse.Outcome.FAILED)
@@ -141,24 +160,14 @@ class NewerCommandTest {
     }
 
     @Test
-    void forward_throughALeaderOfTheFirstRelease_hasItsLevelInTheBytesThatGoIntoTheLog() throws Exception {
-        otherKnows(2);
+    void forward_commandsOfSeveralLevels_saysTheHighest() {
+        otherKnows(NEXT);
         log.follow(new CompletableFuture<>());
-        propose(1);
-        propose(2);
-        propose(1);
+        propose(FLOOR);
+        propose(NEXT);
+        propose(FLOOR);
         proposer.start(sender);
         await().until(() -> log.forwarded.size() == 1);
-        ForwardRequest request = log.forwarded.get(0);
-        assertThat(request.getFeatureLevel()).isEqualTo(2);
-        // That leader only joins the bytes of several members.
-        ByteString joined = request.getCommands().concat(firstRelease());
-        CommandBatch entry = CommandBatch.parseFrom(joined);
-        assertThat(entry.getFeatureLevel()).isEqualTo(2);
-        assertThat(entry.getCommandsCount()).isEqualTo(4);
-    }
-
-    private static ByteString firstRelease() {
-        return CommandBatch.newBuilder().addCommands(needs(1)).build().toByteString();
+        assertThat(log.forwarded.get(0).getFeatureLevel()).isEqualTo(NEXT);
     }
 }

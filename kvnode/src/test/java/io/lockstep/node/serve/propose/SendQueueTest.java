@@ -7,6 +7,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.PendingCall.Caller;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
+import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.forward.ForwardResponse;
 import io.lockstep.proto.forward.ForwardResponse.Outcome;
@@ -234,7 +235,8 @@ class SendQueueTest {
     @Test
     void next_memberReturnedToOlderSoftware_refusesWhatItCannotExecute() {
         sender.level(new ClusterFeatureLevel(1, List.of(io.lockstep.proto.log.MemberRecord.getDefaultInstance())));
-        PendingCall newer = new PendingCall(9, new byte[1], 2, new Caller(Runnable::run, 0, Long.MAX_VALUE, null));
+        PendingCall newer = new PendingCall(
+                9, new byte[1], FeatureLevel.FLOOR + 1, new Caller(Runnable::run, 0, Long.MAX_VALUE, null));
         sender.queue.add(newer);
         assertThat(sender.send()).isEqualTo(NOTHING);
         assertRefused(newer, KvError.NOT_ALL_UPDATED);

@@ -67,11 +67,6 @@ final class BusySite implements LocalStandbyNode {
     }
 
     @Override
-    public boolean hasFinishedUpgrade() {
-        return true;
-    }
-
-    @Override
     public CompletableFuture<SourceHeadRevision> verify(SourceClient source) {
         return source.head(SourceClient.ANSWER_TIMEOUT);
     }

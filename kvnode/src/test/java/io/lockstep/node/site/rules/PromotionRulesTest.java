@@ -23,7 +23,7 @@ final class PromotionRulesTest {
                 revision,
                 SiteRecord.newBuilder().setEpoch(epoch).build(),
                 SiteFitness.getDefaultInstance(),
-                SiteState.Software.CURRENT);
+                false);
         Timeline fresh = Timeline.newBuilder().setStartedMillis(nowMillis).build();
         return revision
                 + PromotionRules.promote(standby, List.of(), fresh).getLead().getSkippedRevisions();
@@ -52,11 +52,7 @@ final class PromotionRulesTest {
                         .setFirstRevision(first + 1))
                 .build();
         SiteState standby = new SiteState(
-                Site.getDefaultInstance(),
-                first + 500,
-                restored,
-                SiteFitness.getDefaultInstance(),
-                SiteState.Software.CURRENT);
+                Site.getDefaultInstance(), first + 500, restored, SiteFitness.getDefaultInstance(), false);
         for (long laterMillis : List.of(2_000L, 30 * MINUTE_MILLIS, 170 * MINUTE_MILLIS, 600 * MINUTE_MILLIS)) {
             long nowMillis = START_MILLIS + laterMillis;
             Timeline fresh = Timeline.newBuilder().setStartedMillis(nowMillis).build();
@@ -81,8 +77,7 @@ final class PromotionRulesTest {
                 .addTimelines(Timeline.newBuilder().setCause(Timeline.Cause.RESTORE))
                 .build();
         Site none = Site.getDefaultInstance();
-        SiteState spare =
-                new SiteState(none, 5, restored, SiteFitness.getDefaultInstance(), SiteState.Software.CURRENT);
+        SiteState spare = new SiteState(none, 5, restored, SiteFitness.getDefaultInstance(), false);
 
         assertThatThrownBy(() -> PromotionRules.pause(spare, none, 10)).hasMessageContaining("restored from a backup");
     }

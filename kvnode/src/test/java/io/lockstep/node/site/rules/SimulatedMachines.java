@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.rules.SimulatedStore.Change;
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.site.rules.SourceHistoryRules.Step;
 import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.SetSite;
@@ -104,7 +103,7 @@ final class SimulatedMachines {
     void begin(SimulatedStore store) {
         boolean isDue = store.record.getTimelinesCount() > 0
                 ? TimelineLists.awaitsId(store.record.getTimelinesList())
-                : store.leads() && store.software == Software.CURRENT;
+                : store.leads();
         if (isDue) {
             propose(store, beginning(store), false);
         }
@@ -166,7 +165,7 @@ final class SimulatedMachines {
         if (!accepts(store)) {
             return false;
         }
-        if (store.keepsMarks && store.record.getMarkedTerm() == 0) {
+        if (store.record.getMarkedTerm() == 0) {
             store.record = SiteRecords.withTermId(store.record, random.nextLong() | 1, store.revision)
                     .setMarkedTerm(1)
                     .build();

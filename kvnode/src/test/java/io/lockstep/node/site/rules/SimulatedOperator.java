@@ -1,7 +1,6 @@
 package io.lockstep.node.site.rules;
 
 import io.lockstep.node.site.rules.SimulatedStore.Change;
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.FollowSiteRequest;
@@ -121,14 +120,6 @@ final class SimulatedOperator {
                 SimulatedStore.Reign other = machines.at(known).reign;
                 store.reign.replaced = store.reign.replaced == other ? null : store.reign.replaced;
             }
-        }
-    }
-
-    void upgrade(SimulatedStore store) {
-        if (store.software == Software.OLD) {
-            store.software = Software.UPGRADED;
-        } else {
-            apply(store, machines.beginning(store));
         }
     }
 

@@ -1,13 +1,10 @@
 package io.lockstep.node.site.rules;
 
 import com.google.protobuf.TextFormat;
-import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.apply.SiteRestoreRules;
 import io.lockstep.node.state.apply.SiteRoleTransitions;
-import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteFitness;
@@ -61,7 +58,6 @@ final class SimulatedStore {
     final SiteLeaseFence fence;
     final long leaseMillis;
     SiteRecord record = SiteRecord.getDefaultInstance();
-    Software software;
     long revision = TimelineLists.EMPTY;
     long compacted;
 
@@ -78,9 +74,6 @@ final class SimulatedStore {
     @Nullable
     Reign followed;
 
-    /** Whether it uses feature level 4. */
-    boolean keepsMarks;
-
     long bootstrapRevision;
     long heardRevision;
     long promotingMillis;
@@ -90,10 +83,9 @@ final class SimulatedStore {
     /** Whether it can't store its source's changes, as with a full disk. */
     boolean stalled;
 
-    SimulatedStore(String address, long clusterId, Software software, long leaseMillis) {
+    SimulatedStore(String address, long clusterId, long leaseMillis) {
         this.address = address;
         this.clusterId = clusterId;
-        this.software = software;
         this.leaseMillis = leaseMillis;
         this.fence = new SiteLeaseFence(leaseMillis);
     }
@@ -105,9 +97,9 @@ final class SimulatedStore {
                 record,
                 SiteFitness.newBuilder()
                         .setLeaseMillis(leaseMillis)
-                        .setFeatureLevel(keepsMarks ? FeatureLevel.TERM_IDS : 0)
+                        .setFeatureLevel(FeatureLevel.FLOOR)
                         .build(),
-                software);
+                false);
     }
 
     SiteRoleTransitions transitions() {
@@ -122,16 +114,10 @@ final class SimulatedStore {
         return record.getRole() == Role.LEADS;
     }
 
-    /** @throws KvException if the rules or the feature level reject the change */
+    /** @throws KvException if the rules reject the change */
     void apply(SetSite change, long nowMillis) {
         if (change.equals(SiteState.NO_CHANGE)) {
             return;
-        }
-        if (FeatureLevel.neededBy(Command.newBuilder().setSetSite(change)) >= FeatureLevel.TIMELINES) {
-            if (software == Software.OLD) {
-                throw new KvException.Failed(KvError.NOT_ALL_UPDATED);
-            }
-            software = Software.CURRENT;
         }
         SiteRecord before = record;
         record = transitions().after(change);
@@ -170,18 +156,17 @@ final class SimulatedStore {
 
     /** Returns a copy, as a backup holds it. */
     SimulatedStore backup() {
-        SimulatedStore copy = new SimulatedStore(address, clusterId, software, leaseMillis);
+        SimulatedStore copy = new SimulatedStore(address, clusterId, leaseMillis);
         copy.record = record.toBuilder().clearCopiedRevision().build();
         copy.revision = revision;
         copy.compacted = compacted;
         copy.content = content;
-        copy.keepsMarks = keepsMarks;
         return copy;
     }
 
     @Override
     public String toString() {
-        return address + (runs ? " " : " (down) ") + software + " id " + clusterId + " at " + revision + ": "
+        return address + (runs ? " " : " (down) ") + "id " + clusterId + " at " + revision + ": "
                 + TextFormat.printer()
                         .emittingSingleLine(true)
                         .printToString(record)

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.rules.SimulatedStore.Change;
-import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
@@ -58,8 +57,6 @@ class SitesSimulationTest {
         private final List<String> story = new ArrayList<>();
         private final List<SimulatedStore> backups = new ArrayList<>();
         private final long leaseMillis;
-        /** Whether the sites use feature level 4. Only then are their disks set back. */
-        private final boolean keepMarks;
 
         Run(int seed, Map<String, Long> done) {
             this.random = new Random(new SplittableRandom(seed).nextLong());
@@ -67,19 +64,21 @@ class SitesSimulationTest {
             this.operator = new SimulatedOperator(machines);
             this.done = done;
             this.leaseMillis = seed % 4 == 1 ? LEASE_MILLIS : 0;
-            this.keepMarks = seed % 4 == 3 || seed % 8 == 1;
-            Software first = seed % 4 == 2 ? Software.OLD : Software.CURRENT;
             int sites = 2 + random.nextInt(3);
             for (int site = 0; site < sites; site++) {
-                machines.stores.add(bootstrapped("site-" + site, first));
+                SimulatedStore store = bootstrapped("site-" + site);
+                if (seed % 4 == 2) {
+                    store.bootstrapRevision = 0; // as after an upgrade from a release without timelines
+                }
+                machines.stores.add(store);
             }
         }
 
         /** As in a real cluster, the id follows from the address. */
-        private SimulatedStore bootstrapped(String address, Software software) {
-            SimulatedStore store = new SimulatedStore(address, address.hashCode(), software, leaseMillis);
-            store.bootstrapRevision = software == Software.CURRENT ? TimelineLists.EMPTY : 0;
-            store.keepsMarks = keepMarks;
+        private SimulatedStore bootstrapped(String address) {
+            SimulatedStore store = new SimulatedStore(address, address.hashCode(), leaseMillis);
+            store.bootstrapRevision = TimelineLists.EMPTY;
+
             return store;
         }
 
@@ -123,14 +122,13 @@ class SitesSimulationTest {
         }
 
         private void command(SimulatedStore store, SimulatedStore other) {
-            switch (random.nextInt(16)) {
+            switch (random.nextInt(15)) {
                 case 0, 1, 2 -> run("follow", store, () -> operator.follow(store, other, false));
                 case 3, 4, 5 -> run("follow --force", store, () -> operator.follow(store, other, true));
                 case 6, 7, 8, 9 -> run("switch", store, () -> switchTo(store));
                 case 10 -> run("abort", store, () -> operator.abort(store));
                 case 11, 12 -> run("promote", store, () -> operator.promote(store, false));
                 case 13 -> run("promote --force", store, () -> operator.promote(store, true));
-                case 14 -> run("upgrade", store, () -> operator.upgrade(store));
                 default -> {
                     if (store.leads()) {
                         run("forget", store, () -> operator.forget(store, other.address));
@@ -151,7 +149,7 @@ class SitesSimulationTest {
 
         private void fault(SimulatedStore store, SimulatedStore other) {
             String link = store.address + ">" + other.address;
-            switch (random.nextInt(keepMarks ? 20 : 16)) {
+            switch (random.nextInt(20)) {
                 case 16, 17, 18, 19 -> run("set back", store, () -> setBack(store));
                 case 0, 1, 2 -> run("crash", store, () -> store.runs = false);
                 case 3, 4 -> run("cut", store, () -> machines.cuts.add(link));
@@ -159,7 +157,7 @@ class SitesSimulationTest {
                 case 7 -> run("stall", store, () -> store.stalled = !store.stalled);
                 case 8, 9 -> run("compact", store, () -> store.compacted = store.revision);
                 case 10, 11 -> run("back up", store, () -> backups.add(store.backup()));
-                case 12 -> run("wipe", store, () -> replace(store, bootstrapped(store.address, Software.CURRENT)));
+                case 12 -> run("wipe", store, () -> replace(store, bootstrapped(store.address)));
                 case 13 -> run("restore", store, () -> restore(store, List.of()));
                 case 14 -> run("restore --follow", store, () -> restore(store, List.of(other.address)));
                 default -> run("force-new-cluster", store, () -> force(store));
@@ -172,12 +170,11 @@ class SitesSimulationTest {
             }
             SimulatedStore backup = backups.get(random.nextInt(backups.size()));
             long bump = source.isEmpty() && random.nextBoolean() ? 1_000 : 0;
-            SimulatedStore store = new SimulatedStore(old.address, random.nextLong(), Software.CURRENT, leaseMillis);
+            SimulatedStore store = new SimulatedStore(old.address, random.nextLong(), leaseMillis);
             store.record = source.isEmpty()
                     ? backup.asRestored().restored(bump)
                     : backup.asRestored().restoredToFollow(source);
             store.content = backup.content;
-            store.keepsMarks = keepMarks;
             store.revision = backup.revision + bump;
             store.bootstrapRevision = store.revision;
             store.compacted = backup.compacted;
@@ -216,7 +213,6 @@ class SitesSimulationTest {
                 store.revision--;
             }
             store.record = store.asRestored().forced(0);
-            store.software = Software.CURRENT;
             store.bootstrapRevision = store.revision;
             store.promotingMillis = machines.nowMillis + LEASE_MILLIS;
             replace(old, store);

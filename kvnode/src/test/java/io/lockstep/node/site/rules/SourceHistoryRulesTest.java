@@ -30,8 +30,7 @@ class SourceHistoryRulesTest {
     }
 
     private static SiteState state(Site site, long revision, SiteRecord.Builder record) {
-        return new SiteState(
-                site, revision, record.build(), SiteFitness.getDefaultInstance(), SiteState.Software.CURRENT);
+        return new SiteState(site, revision, record.build(), SiteFitness.getDefaultInstance(), false);
     }
 
     @Test

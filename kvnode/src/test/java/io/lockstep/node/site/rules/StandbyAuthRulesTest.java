@@ -3,6 +3,7 @@ package io.lockstep.node.site.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.apply.SiteRestoreRules;
 import io.lockstep.proto.share.Protection;
 import io.lockstep.proto.site.Site;
@@ -30,8 +31,9 @@ class StandbyAuthRulesTest {
                 SiteFitness.newBuilder()
                         .setAuthEnabled(protection.getUsers())
                         .setProtection(protection)
+                        .setFeatureLevel(FeatureLevel.FLOOR)
                         .build(),
-                SiteState.Software.CURRENT);
+                false);
     }
 
     private static SiteState source(Protection protection) {

@@ -3,6 +3,7 @@ package io.lockstep.node.site.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteFitness;
@@ -21,7 +22,7 @@ final class SwitchoverRulesTest {
                         .addTimelines(Timeline.newBuilder().setId(7))
                         .build(),
                 SiteFitness.getDefaultInstance(),
-                SiteState.Software.CURRENT);
+                false);
     }
 
     private static Optional<SetSite> takeOver(long here, long source) {
@@ -36,6 +37,10 @@ final class SwitchoverRulesTest {
     }
 
     private static SetSite yieldWith(long leases, long maxLeases) {
+        return yieldWith(leases, maxLeases, FeatureLevel.FLOOR);
+    }
+
+    private static SetSite yieldWith(long leases, long maxLeases, int level) {
         Site source = Site.newBuilder().setClusterId(1).build();
         SiteRecord leads = at(10).record();
         SiteRecord follows = leads.toBuilder()
@@ -48,13 +53,16 @@ final class SwitchoverRulesTest {
                         10,
                         leads,
                         SiteFitness.newBuilder().setLeases(leases).build(),
-                        SiteState.Software.CURRENT),
+                        false),
                 new SiteState(
                         Site.newBuilder().setClusterId(2).addEndpoints("b:2379").build(),
                         10,
                         follows,
-                        SiteFitness.newBuilder().setMaxLeases(maxLeases).build(),
-                        SiteState.Software.CURRENT),
+                        SiteFitness.newBuilder()
+                                .setMaxLeases(maxLeases)
+                                .setFeatureLevel(level)
+                                .build(),
+                        false),
                 "");
     }
 
@@ -62,8 +70,11 @@ final class SwitchoverRulesTest {
     void yieldTo_successorHoldsTooFewLeases_isRefused() {
         assertThatThrownBy(() -> yieldWith(501, 500)).hasMessageContainingAll("501 leases", "only 500");
         assertThat(yieldWith(500, 500).hasFollow()).isTrue();
-        assertThat(yieldWith(501, 0).hasFollow())
-                .as("an older release names no limit")
-                .isTrue();
+    }
+
+    @Test
+    void yieldTo_successorBelowTheFloor_isRefused() {
+        assertThatThrownBy(() -> yieldWith(0, 500, FeatureLevel.FLOOR - 1))
+                .hasMessageContainingAll("b:2379 is below feature level", "kv upgrade finish --endpoints b:2379");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.proto.share.Head;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
@@ -68,6 +69,7 @@ class PullLinkStateMachineTest {
                 .setAfter(after)
                 .setUpTo(upTo)
                 .setComplete(complete)
+                .setHead(Head.newBuilder().setSequence(upTo))
                 .setReceiver(Peer.newBuilder().setSite("a").setOrigin(1));
     }
 
@@ -271,6 +273,15 @@ class PullLinkStateMachineTest {
                 .isEmpty();
 
         assertThat(link().getStopped()).isTrue();
+    }
+
+    @Test
+    void page_ofAPeerWithoutTermIds_isNotProposed() {
+        assertThat(pull()).isPresent();
+
+        assertThat(answer(page(10, 12, true).clearHead())).isEmpty();
+
+        assertThat(link().getProblem()).contains("site b", "kv upgrade finish");
     }
 
     @Test

@@ -198,7 +198,7 @@ class SharingSitesTest {
                 .start();
         try {
             a.join(ConflictRule.KEEP, Join.Keys.OWN, b.at(List.of("http://127.0.0.1:" + etcd.getPort())));
-            assertThat(a.awaitLink(PeerLink::getStopped).getProblem()).contains("an etcd", "before 0.3.0");
+            assertThat(a.awaitLink(PeerLink::getStopped).getProblem()).contains("an etcd");
         } finally {
             etcd.shutdownNow();
         }

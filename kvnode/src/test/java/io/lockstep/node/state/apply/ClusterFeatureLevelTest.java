@@ -20,7 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How the cluster's feature level rises, and who is let in by it. The two founders are 10 and the highest id. */
 class ClusterFeatureLevelTest {
-    private static final int SECOND = 2;
+    private static final int FLOOR = FeatureLevel.FLOOR;
+    private static final int NEXT = FLOOR + 1;
+    private static final String NEXT_FORMAT = "lockstep-state " + StateFormatVersion.of(NEXT);
     private static final long OTHER = -1;
 
     @TempDir
@@ -51,54 +53,54 @@ class ClusterFeatureLevelTest {
     @Test
     void level_notAllHavePublishedIt_isNotAllowedAndNamesThem() {
         try (StateHarness node = open()) {
-            assertThat(node.state.level().allows(FeatureLevel.FIRST)).isTrue();
-            assertThat(node.state.level().missing(SECOND)).isEqualTo("a (a, runs ), b (ffffffffffffffff, runs )");
-            node.run(publish(StateHarness.MEMBER, "m1", 2));
-            assertThat(node.state.level().hasStartedWithout(SECOND)).isFalse();
-            node.run(publish(OTHER, "m2", 1));
-            assertThat(node.state.level().hasStartedWithout(SECOND)).isTrue();
-            assertThat(node.state.level().allows(SECOND)).isFalse();
-            assertThat(node.state.level().missing(SECOND)).isEqualTo("m2 (ffffffffffffffff, runs 0.1)");
-            node.run(publish(OTHER, "m2", 3));
-            assertThat(node.state.level().allows(SECOND)).isTrue();
-            assertThat(node.state.level().known()).isEqualTo(SECOND);
+            assertThat(node.state.level().allows(FLOOR)).isTrue();
+            assertThat(node.state.level().missing(NEXT)).isEqualTo("a (a, runs ), b (ffffffffffffffff, runs )");
+            node.run(publish(StateHarness.MEMBER, "m1", NEXT));
+            assertThat(node.state.level().minimum(NEXT)).isEqualTo(NEXT);
+            node.run(publish(OTHER, "m2", FLOOR));
+            assertThat(node.state.level().minimum(NEXT)).isEqualTo(FLOOR);
+            assertThat(node.state.level().allows(NEXT)).isFalse();
+            assertThat(node.state.level().missing(NEXT)).isEqualTo("m2 (ffffffffffffffff, runs 0." + FLOOR + ")");
+            node.run(publish(OTHER, "m2", NEXT + 1));
+            assertThat(node.state.level().allows(NEXT)).isTrue();
+            assertThat(node.state.level().known()).isEqualTo(NEXT);
         }
     }
 
     @Test
     void level_allKnowItAndNobodyUsedIt_leavesTheWayBackOpen() throws Exception {
         try (StateHarness node = open()) {
-            publishAll(node, 2);
+            publishAll(node, NEXT);
             assertThat(node.state.level().inUse()).isEqualTo(1);
             assertThat(format()).isEqualTo("lockstep-state 2");
-            node.run(publish(OTHER, "m2", 1));
-            assertThat(node.state.level().allows(SECOND)).isFalse();
+            node.run(publish(OTHER, "m2", FLOOR));
+            assertThat(node.state.level().allows(NEXT)).isFalse();
         }
     }
 
     @Test
     void level_firstCommandThatNeedsIt_marksTheStateForGood() throws Exception {
         try (StateHarness node = open()) {
-            publishAll(node, 2);
+            publishAll(node, NEXT);
             // Refused: what it demanded counts all the same.
             Command.Builder refused = Command.newBuilder()
                     .setCompaction(CompactionRequest.newBuilder().setRevision(99));
-            assertThat(node.run(SECOND, refused).rejection()).isEqualTo(KvError.FUTURE_REVISION);
-            assertThat(node.state.level().inUse()).isEqualTo(SECOND);
-            assertThat(format()).isEqualTo("lockstep-state 3");
+            assertThat(node.run(NEXT, refused).rejection()).isEqualTo(KvError.FUTURE_REVISION);
+            assertThat(node.state.level().inUse()).isEqualTo(NEXT);
+            assertThat(format()).isEqualTo(NEXT_FORMAT);
             node.run(put("a", "1"));
-            assertThat(node.state.level().inUse()).isEqualTo(SECOND);
+            assertThat(node.state.level().inUse()).isEqualTo(NEXT);
         }
         try (StateHarness node = open()) {
-            assertThat(node.state.level().inUse()).isEqualTo(SECOND);
-            node.run(publish(OTHER, "m2", 1));
-            assertThat(node.state.level().allows(SECOND)).isTrue();
+            assertThat(node.state.level().inUse()).isEqualTo(NEXT);
+            node.run(publish(OTHER, "m2", FLOOR));
+            assertThat(node.state.level().allows(NEXT)).isTrue();
             node.state.checkpoint(temp.resolve("checkpoint"));
         }
         try (StateHarness behind = new StateHarness(temp.resolve("behind"))) {
             behind.state.install(temp.resolve("checkpoint"));
-            assertThat(behind.state.level().inUse()).isEqualTo(SECOND);
-            assertThat(Files.readString(temp.resolve("behind/FORMAT"))).isEqualTo("lockstep-state 3\n");
+            assertThat(behind.state.level().inUse()).isEqualTo(NEXT);
+            assertThat(Files.readString(temp.resolve("behind/FORMAT"))).isEqualTo(NEXT_FORMAT + "\n");
         }
     }
 
@@ -106,18 +108,18 @@ class ClusterFeatureLevelTest {
     void level_risenRightBeforeACrash_isFoundAgain() throws Exception {
         Path copy;
         try (StateHarness node = open()) {
-            publishAll(node, 2);
+            publishAll(node, NEXT);
             node.state.flush();
-            node.run(SECOND, put("a", "1"));
+            node.run(NEXT, put("a", "1"));
             copy = StateHarness.copyOf(node.directory, temp.resolve("crashed"));
         }
-        assertThat(Files.readString(copy.resolve("FORMAT"))).isEqualTo("lockstep-state 3\n");
+        assertThat(Files.readString(copy.resolve("FORMAT"))).isEqualTo(NEXT_FORMAT + "\n");
         try (StateHarness node = new StateHarness(copy)) {
             assertThat(node.state.level().inUse())
                     .as("the entry is still to be replayed")
                     .isEqualTo(1);
-            node.run(SECOND, delete("a"));
-            assertThat(node.state.level().inUse()).isEqualTo(SECOND);
+            node.run(NEXT, delete("a"));
+            assertThat(node.state.level().inUse()).isEqualTo(NEXT);
         }
     }
 
@@ -158,18 +160,18 @@ class ClusterFeatureLevelTest {
     @Test
     void claim_byOlderSoftware_passesUntilTheLevelIsInUse() {
         try (StateHarness node = open()) {
-            publishAll(node, 2);
+            publishAll(node, NEXT);
             for (int id = 1; id <= 3; id++) {
                 assertThat(node.run(add(id)).rejection()).isNull();
             }
             assertThat(node.run(claim(1, 1, 0)).rejection())
-                    .as("judged as members of the first release judge it")
+                    .as("a claim that release 0.1.0 has stored")
                     .isEqualTo(KvError.MEMBER_TOO_OLD);
             assertThat(node.run(claim(1, -1, 1)).rejection()).isNull();
-            assertThat(node.state.level().missing(SECOND)).startsWith("1 (has not started), 2 (has not started)");
-            node.run(SECOND, put("a", "1"));
-            assertThat(node.run(claim(2, -1, 1)).rejection()).isEqualTo(KvError.MEMBER_TOO_OLD);
-            assertThat(node.run(claim(3, -1, 2)).rejection()).isNull();
+            assertThat(node.state.level().missing(NEXT)).startsWith("1 (has not started), 2 (has not started)");
+            node.run(NEXT, put("a", "1"));
+            assertThat(node.run(claim(2, 0, FLOOR)).rejection()).isEqualTo(KvError.MEMBER_TOO_OLD);
+            assertThat(node.run(claim(3, 0, NEXT)).rejection()).isNull();
         }
     }
 }

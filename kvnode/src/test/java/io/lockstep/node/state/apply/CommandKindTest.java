@@ -14,16 +14,12 @@ import io.lockstep.api.auth.Permission;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.mvcc.ReadView;
-import io.lockstep.proto.log.AddMember;
 import io.lockstep.proto.log.Command;
-import io.lockstep.proto.log.UpdateMember;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class CommandKindTest {
     /**
@@ -31,45 +27,45 @@ class CommandKindTest {
      * feature level it needs.
      */
     private static final String TABLE = """
-        PUT                     keys     WRITES   258 1
-        DELETE_RANGE            keys     WRITES     0 1
-        TXN                     user     WRITES     0 1
-        COMPACTION              root     KEYS       0 1
+        PUT                     keys     WRITES   258 6
+        DELETE_RANGE            keys     WRITES     0 6
+        TXN                     user     WRITES     0 6
+        COMPACTION              root     KEYS       0 6
         PUBLISH_MEMBER          anybody  CLUSTER    0 1
-        LEASE_GRANT             user     KEYS      64 1
-        LEASE_REVOKE            user     KEYS       0 1
-        RENEW_LEASES            anybody  OTHER      0 1
-        EXPIRE_LEASE            anybody  KEYS       0 1
-        ALARM                   root     CLUSTER    0 1
-        ADD_MEMBER              root     CLUSTER    0 1
-        REMOVE_MEMBER           root     CLUSTER    0 1
-        UPDATE_MEMBER           root     CLUSTER    0 1
-        PROMOTE_MEMBER          root     CLUSTER    0 1
-        ADVANCE_MEMBER          anybody  CLUSTER    0 1
-        AUTH_ENABLE             root     USERS      0 1
-        AUTH_DISABLE            root     USERS      0 1
-        LOG_IN                  anybody  OTHER      0 1
-        USER_ADD                root     USERS      0 1
-        USER_CHANGE_PASSWORD    root     USERS      0 1
-        USER_DELETE             root     USERS      0 1
-        USER_GRANT_ROLE         root     USERS      0 1
-        USER_REVOKE_ROLE        root     USERS      0 1
-        ROLE_ADD                root     USERS      0 1
-        ROLE_DELETE             root     USERS      0 1
-        ROLE_GRANT_PERMISSION   root     USERS      0 1
-        ROLE_REVOKE_PERMISSION  root     USERS      0 1
-        SET_SITE                root     CLUSTER    0 2
-        FOLLOW                  anybody  KEYS       0 2
-        PLACE                   anybody  KEYS       0 2
-        COPY_USERS              anybody  OTHER      0 3
-        INHERIT                 anybody  KEYS       0 4
-        CHANGE_SHARE            root     CLUSTER    0 3
-        MERGE_PAGE              anybody  KEYS       0 3
-        TEND_SHARE              anybody  KEYS       0 3
-        RESOLVE                 keys     KEYS     258 3
-        BATCH                   user     KEYS       0 3
-        FORGET_WRITERS          anybody  OTHER      0 3
-        ADD                     keys     WRITES   257 3
+        LEASE_GRANT             user     KEYS      64 6
+        LEASE_REVOKE            user     KEYS       0 6
+        RENEW_LEASES            anybody  OTHER      0 6
+        EXPIRE_LEASE            anybody  KEYS       0 6
+        ALARM                   root     CLUSTER    0 6
+        ADD_MEMBER              root     CLUSTER    0 6
+        REMOVE_MEMBER           root     CLUSTER    0 6
+        UPDATE_MEMBER           root     CLUSTER    0 6
+        PROMOTE_MEMBER          root     CLUSTER    0 6
+        ADVANCE_MEMBER          anybody  CLUSTER    0 6
+        AUTH_ENABLE             root     USERS      0 6
+        AUTH_DISABLE            root     USERS      0 6
+        LOG_IN                  anybody  OTHER      0 6
+        USER_ADD                root     USERS      0 6
+        USER_CHANGE_PASSWORD    root     USERS      0 6
+        USER_DELETE             root     USERS      0 6
+        USER_GRANT_ROLE         root     USERS      0 6
+        USER_REVOKE_ROLE        root     USERS      0 6
+        ROLE_ADD                root     USERS      0 6
+        ROLE_DELETE             root     USERS      0 6
+        ROLE_GRANT_PERMISSION   root     USERS      0 6
+        ROLE_REVOKE_PERMISSION  root     USERS      0 6
+        SET_SITE                root     CLUSTER    0 6
+        FOLLOW                  anybody  KEYS       0 6
+        PLACE                   anybody  KEYS       0 6
+        COPY_USERS              anybody  OTHER      0 6
+        INHERIT                 anybody  KEYS       0 6
+        CHANGE_SHARE            root     CLUSTER    0 6
+        MERGE_PAGE              anybody  KEYS       0 6
+        TEND_SHARE              anybody  KEYS       0 6
+        RESOLVE                 keys     KEYS     258 6
+        BATCH                   user     KEYS       0 6
+        FORGET_WRITERS          anybody  OTHER      0 6
+        ADD                     keys     WRITES   257 6
         """;
 
     private static final int LAST_RELEASED_FIELD = Command.ADD_FIELD_NUMBER;
@@ -173,20 +169,5 @@ class CommandKindTest {
         return Command.newBuilder()
                 .setUserGrantRole(
                         AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role));
-    }
-
-    /** A member of the first release ends itself when it reads an IPv6 address in the list. */
-    @ParameterizedTest
-    @CsvSource({"http://[fd00::1]:2380, 2", "http://10.0.0.1:2380, 1", "http://n1:2380, 1", "http://app_etcd_1:2380, 3"
-    })
-    void memberAddress_needsTheLevelThatCanUseIt(String url, int level) {
-        assertThat(FeatureLevel.neededBy(Command.newBuilder()
-                        .setAddMember(AddMember.newBuilder().addPeerUrls(url))
-                        .build()))
-                .isEqualTo(level);
-        assertThat(FeatureLevel.neededBy(Command.newBuilder()
-                        .setUpdateMember(UpdateMember.newBuilder().addPeerUrls(url))
-                        .build()))
-                .isEqualTo(level);
     }
 }

@@ -153,7 +153,7 @@ class InheritanceSimulationTest {
         private static SharingState atLevelOfMarks(SharingState site) throws IOException {
             Path disk = site.copyOfDisk();
             try (StateHarness raised = new StateHarness(disk)) {
-                raised.run(FeatureLevel.TERM_IDS, StateHarness.delete("nothing"));
+                raised.run(FeatureLevel.FLOOR, StateHarness.delete("nothing"));
             }
             site.setBack(disk);
             return site;

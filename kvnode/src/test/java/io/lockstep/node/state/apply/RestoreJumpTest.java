@@ -54,7 +54,7 @@ class RestoreJumpTest {
     }
 
     private StateHarness restored() throws IOException {
-        return restored(FeatureLevel.STAMPS, 0, Jump.BY_LEADER, Cause.RESTORED);
+        return restored(FeatureLevel.FLOOR, 0, Jump.BY_LEADER, Cause.RESTORED);
     }
 
     @Test
@@ -105,7 +105,7 @@ class RestoreJumpTest {
 
     @Test
     void jump_archiveKnowsOfRevisionsAheadOfTheClock_endsAboveThem() throws IOException {
-        try (StateHarness restored = restored(FeatureLevel.STAMPS, 2 * START, Jump.BY_LEADER, Cause.RESTORED)) {
+        try (StateHarness restored = restored(FeatureLevel.FLOOR, 2 * START, Jump.BY_LEADER, Cause.RESTORED)) {
             assertThat(restored.run(put("a", "3")).revision()).isGreaterThan(2 * START + 3);
         }
     }
@@ -121,9 +121,9 @@ class RestoreJumpTest {
     /** An older release, which may still open this state, knows no gaps. */
     @Test
     void recovery_atALowerLevel_compactsAndKeepsTheLevel() throws IOException {
-        try (StateHarness recovered = restored(FeatureLevel.MOVES, 100, Jump.KEEPS_HISTORY, Cause.FORCED)) {
+        try (StateHarness recovered = restored(FeatureLevel.FLOOR, 100, Jump.KEEPS_HISTORY, Cause.FORCED)) {
             assertThat(new Transcript(recovered).run("get a rev=3")).isEqualTo("error: COMPACTED");
-            assertThat(recovered.state.level().inUse()).isEqualTo(FeatureLevel.MOVES);
+            assertThat(recovered.state.level().inUse()).isEqualTo(FeatureLevel.FLOOR);
         }
     }
 

@@ -30,7 +30,7 @@ class WriterEvictionTest {
     @AutoClose
     private StateHarness node;
 
-    private int level = FeatureLevel.WRITER_SHARES;
+    private int level = 5;
     private int writers;
 
     @BeforeEach
@@ -60,13 +60,13 @@ class WriterEvictionTest {
 
     @Test
     void retries_acrossTheChangeOfLevel_areNotExecutedAgain() {
-        level = FeatureLevel.WRITER_SHARES - 1;
+        level = 4;
         Command.Builder forgotten = executed(batch("ann", 0));
         flood("reader", 0);
         assertThat(outcome(forgotten)).as("as in 0.6.0").isEqualTo("TICKET_EXPIRED");
         Command.Builder kept = executed(batch("ann", 0));
 
-        level = FeatureLevel.WRITER_SHARES;
+        level = 5;
         flood("reader", 0);
 
         assertThat(outcome(forgotten)).isEqualTo("TICKET_EXPIRED");

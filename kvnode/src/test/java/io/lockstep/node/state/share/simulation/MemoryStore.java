@@ -46,7 +46,7 @@ final class MemoryStore implements VisibleKeyWriter {
         this.empty = empty;
         this.batch = new ApplyBatch(empty);
         this.table = new ShareTable(batch, this);
-        table.useLevel(level);
+        table.useTermIds(level >= 4);
     }
 
     /** Returns why the command was rejected, if it was. */
@@ -111,7 +111,7 @@ final class MemoryStore implements VisibleKeyWriter {
     /** Forgets all that is not stored. */
     void restart() {
         table = new ShareTable(batch, this);
-        table.useLevel(level);
+        table.useTermIds(level >= 4);
     }
 
     void beginTerm(long mark) {
