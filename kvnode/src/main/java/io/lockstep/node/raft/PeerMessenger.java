@@ -35,7 +35,7 @@ public interface PeerMessenger {
 
     /**
      * Whether a call failed because the other member has no handler for that kind of call, for example because it runs
-     * an older release.
+     * the previous release.
      */
     static boolean lacksHandler(@Nullable Throwable failure) {
         return failure instanceof KvException.Failed failed && failed.error() == KvError.STOPPED;

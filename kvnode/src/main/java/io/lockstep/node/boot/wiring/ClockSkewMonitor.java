@@ -104,7 +104,7 @@ final class ClockSkewMonitor {
         }
     }
 
-    /** The result is empty if the member does not answer. Releases up to 0.4.0 never do. */
+    /** The result is empty if the member does not answer. */
     private CompletableFuture<List<Long>> ask(long member) {
         long sentMillis = wallMillis();
         return replication

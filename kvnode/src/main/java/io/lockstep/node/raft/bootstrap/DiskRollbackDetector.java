@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * wire format, a boot is called a "run", and its id is called a "mark".
  */
 public final class DiskRollbackDetector implements HandshakeVerifier {
-    /** The name of the call that carries a report. Releases before 0.4.0 answer it with STOPPED. */
+    /** The name of the call that carries a report. */
     public static final String KIND = "progress";
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskRollbackDetector.class);

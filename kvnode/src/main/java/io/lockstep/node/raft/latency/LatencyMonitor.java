@@ -229,9 +229,7 @@ public final class LatencyMonitor {
 
     private static Optional<LatencyReport> reportIn(ByteString payload, @Nullable Throwable failure) {
         if (failure != null) {
-            return PeerMessenger.lacksHandler(failure)
-                    ? Optional.of(LatencyReport.getDefaultInstance())
-                    : Optional.empty();
+            return Optional.empty();
         }
         try {
             return Optional.of(LatencyReport.parseFrom(payload));

@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PeerHealth {
     static final String KIND = "pace";
 
-    /** The response for each state of health. Releases before 0.8.0 interpret any non-empty response as "slow". */
+    /** The response for each state of health. */
     private static final BiMap<Health, ByteString> PAYLOADS = ImmutableBiMap.of(
             Health.HEALTHY, ByteString.EMPTY,
             Health.DAMAGED, ByteString.copyFromUtf8("damaged"),
@@ -66,9 +66,7 @@ final class PeerHealth {
 
     /** Returns whether that member responds now, healthy or not. Any thread may call this. */
     CompletableFuture<Boolean> responds(long memberId) {
-        return messenger
-                .call(memberId, KIND, ByteString.EMPTY, timeout)
-                .handle((answer, failure) -> failure == null || PeerMessenger.lacksHandler(failure));
+        return messenger.call(memberId, KIND, ByteString.EMPTY, timeout).handle((answer, failure) -> failure == null);
     }
 
     void ask(List<Long> others) {
@@ -76,10 +74,9 @@ final class PeerHealth {
         for (long member : others) {
             if (asked.add(member)) {
                 messenger.call(member, KIND, ByteString.EMPTY, timeout).whenComplete((answer, failure) -> {
-                    // A release before 0.3.0 has no handler. It responds, so it counts as healthy.
-                    Health assumed =
-                            failure != null && PeerMessenger.lacksHandler(failure) ? Health.HEALTHY : Health.UNFIT;
-                    latest.put(member, failure == null ? PAYLOADS.inverse().getOrDefault(answer, assumed) : assumed);
+                    latest.put(
+                            member,
+                            failure == null ? PAYLOADS.inverse().getOrDefault(answer, Health.UNFIT) : Health.UNFIT);
                     asked.remove(member);
                 });
             }

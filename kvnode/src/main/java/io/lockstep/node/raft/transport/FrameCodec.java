@@ -38,7 +38,7 @@ final class FrameCodec {
             .setResponseMarshaller(new OutboundMarshaller())
             .build();
 
-    /** The id of a request that gets no response. Releases before 0.4.0 respond anyway, but nothing waits for that. */
+    /** The id of a request that gets no response. */
     static final long NO_RESPONSE = 0;
 
     /** The id of a ping: a call without a kind, which the event loop of every release refuses at once. */

@@ -9,7 +9,6 @@ import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.HelloReply;
 import io.lockstep.proto.peer.JoinRequest;
 import io.lockstep.proto.peer.Lane;
-import io.lockstep.proto.peer.Testimony;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -26,6 +25,9 @@ final class Handshake {
 
     /** The reason for refusing a stream temporarily. The other member may retry without backing off. */
     static final String NOT_YET = "it is not known yet whether this member belongs here";
+
+    /** The releases before the previous one. They can't execute the lowest feature level at which a cluster serves. */
+    private static final Pattern TOO_OLD = Pattern.compile("0\\.[1-7]\\..*");
 
     private static final Pattern HOST_PORT = Pattern.compile("[\\w.:\\[\\]-]{1,300}");
 
@@ -65,10 +67,19 @@ final class Handshake {
         return verifier.isReady();
     }
 
-    /** See {@link HandshakeVerifier#objection}. */
+    /** Returns why this member must not use a stream that the peer has accepted; null if it may. */
     @Nullable
-    String objection(PeerMember peer, Testimony testimony) {
-        return verifier.objection(peer, testimony);
+    String objection(PeerMember peer, HelloReply reply) {
+        String tooOld = refusalOfRelease(peer.memberId(), reply.getProductVersion());
+        return tooOld != null ? tooOld : verifier.objection(peer, reply.getTestimony());
+    }
+
+    private @Nullable String refusalOfRelease(long memberId, String version) {
+        return TOO_OLD.matcher(version).matches()
+                ? "member " + Long.toHexString(memberId) + " runs " + version + ", which is too old for "
+                        + config.productVersion() + ": stop all members that run an older release than "
+                        + config.productVersion() + ", and then start them with that release"
+                : null;
     }
 
     /** Returns a one-line reason for refusing the stream; null if the stream is accepted. */
@@ -100,6 +111,10 @@ final class Handshake {
         if (isFromRemovedMember(hello)) {
             return "member " + Long.toHexString(hello.getFromMember()) + " was removed from the cluster";
         }
+        String tooOld = refusalOfRelease(hello.getFromMember(), hello.getProductVersion());
+        if (tooOld != null) {
+            return tooOld;
+        }
         if (hello.getLane() == Lane.LANE_UNSPECIFIED || hello.getLane() == Lane.UNRECOGNIZED) {
             return "the stream names no lane that is known here";
         }
@@ -124,7 +139,7 @@ final class Handshake {
         return parse(hello.getAdvertisedList(), hello.getFromIncarnation());
     }
 
-    /** Returns the hosts at which the sender claims to be. Older releases give only their first address. */
+    /** Returns the hosts at which the sender claims to be. If it advertises none, its name in Raft counts. */
     static List<String> hostsIn(Hello hello) {
         return hosts(hello.getAdvertisedCount() > 0 ? hello.getAdvertisedList() : List.of(hello.getFromAddress()));
     }

@@ -83,7 +83,7 @@ final class InboundStream implements Connection {
 
     /**
      * Tells the peer that its data is arriving, with a response that belongs to no request. Its outcome is FAILED
-     * unless this member leads. Releases before 0.8.0 neither set nor read it.
+     * unless this member leads.
      */
     void acknowledge(boolean leads) {
         CallReply.Outcome outcome = leads ? CallReply.Outcome.DONE : CallReply.Outcome.FAILED;

@@ -18,12 +18,10 @@ import io.lockstep.proto.peer.CallReply;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.HelloReply;
 import io.lockstep.proto.peer.Lane;
-import io.lockstep.proto.peer.Testimony;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +37,6 @@ import org.jspecify.annotations.Nullable;
  * requests do have a fixed deadline.
  */
 final class OutboundStream {
-    /**
-     * Releases before 0.6.0 do not acknowledge data. A frame that is sent to such a peer is assumed to make progress
-     * for as long as it would take at this rate. The assumption suits links of 1 Mbit/s or more.
-     */
-    private static final int ASSUMED_BYTES_PER_SECOND = 100_000;
 
     /** A smaller request fits into one packet on any link. */
     private static final int LARGE_BYTES = 1 << 10;
@@ -55,7 +48,7 @@ final class OutboundStream {
     interface Owner {
         /** Returns why a stream that the peer has accepted must not be used; null if it may be. */
         @Nullable
-        String objection(Testimony testimony);
+        String objection(HelloReply reply);
 
         void accepted(OutboundStream stream);
 
@@ -113,8 +106,6 @@ final class OutboundStream {
 
     /** The newest AppendEntries that was answered. Those are answered in order, so an older one in flight is lost. */
     private volatile long answeredAppendId;
-
-    private volatile boolean peerAcknowledges;
 
     /**
      * Whether the peer has acknowledged data, or answered a large request. Written by the event loop, read by the
@@ -263,7 +254,7 @@ final class OutboundStream {
 
     /** Fails the requests that have timed out, and returns their number. Called by the timer thread. */
     int expire(long nowNanos, long extensionNanos) {
-        boolean flows = (meter.pollProgress() || isAssumedToFlow(nowNanos)) && linkFaults.isOpen(peer);
+        boolean flows = meter.pollProgress() && linkFaults.isOpen(peer);
         if (flows) {
             heard.set(true);
         }
@@ -281,14 +272,6 @@ final class OutboundStream {
             }
         }
         return expired;
-    }
-
-    private boolean isAssumedToFlow(long nowNanos) {
-        return !peerAcknowledges
-                && pending.values().stream().anyMatch(sent -> {
-                    long waitedNanos = Math.min(nowNanos - sent.atNanos, nowNanos - answeredNanos);
-                    return TimeUnit.NANOSECONDS.toSeconds(waitedNanos) < sent.bytes / ASSUMED_BYTES_PER_SECOND;
-                });
     }
 
     /** Ends the stream if requests are still waiting for the network. All in flight fail with "connection lost". */
@@ -328,7 +311,6 @@ final class OutboundStream {
         private void received(Inbound frame) {
             heard.set(true);
             if (frame.message() instanceof HelloReply reply) {
-                peerAcknowledges = reply.getAcknowledgesData();
                 greeted(reply);
             } else if (frame.id() != FrameCodec.PING) {
                 answeredNanos = System.nanoTime();
@@ -360,7 +342,7 @@ final class OutboundStream {
         }
 
         private void greeted(HelloReply reply) {
-            String why = reply.getAccepted() ? owner.objection(reply.getTestimony()) : reply.getRefusal();
+            String why = reply.getAccepted() ? owner.objection(reply) : reply.getRefusal();
             synchronized (OutboundStream.this) {
                 if (state != State.HANDSHAKING) {
                     return;

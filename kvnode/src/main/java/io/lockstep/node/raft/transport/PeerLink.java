@@ -11,8 +11,8 @@ import io.lockstep.node.raft.PeerRoute;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.transport.FailureDetector.Demand;
 import io.lockstep.node.raft.transport.PeerConnection.Route;
+import io.lockstep.proto.peer.HelloReply;
 import io.lockstep.proto.peer.Lane;
-import io.lockstep.proto.peer.Testimony;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -301,8 +301,8 @@ final class PeerLink implements OutboundStream.Owner, LinkConnector.Link {
     }
 
     @Override
-    public @Nullable String objection(Testimony testimony) {
-        return context.handshake().objection(new PeerMember(peer.memberId(), address()), testimony);
+    public @Nullable String objection(HelloReply reply) {
+        return context.handshake().objection(new PeerMember(peer.memberId(), address()), reply);
     }
 
     @Override

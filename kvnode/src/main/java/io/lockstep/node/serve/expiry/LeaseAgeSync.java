@@ -24,8 +24,7 @@ import java.util.concurrent.TimeUnit;
  * for the ages.
  *
  * <p>Adopting the leader's ages never expires a lease early. Each age refers to one specific renewal, and at least that
- * much time has really passed since the renewal. If the leader does not answer, for example because it runs release
- * 0.5.0, the follower keeps its own ages.
+ * much time has really passed since the renewal. If the leader does not answer, the follower keeps its own ages.
  *
  * <p>The clock thread calls this class periodically. Requests and responses from other members may arrive on any
  * thread.

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Unlike a write, a renewal can safely be executed twice. This class therefore resends a renewal whenever the leader
  * changes or a connection breaks.
  *
- * <p>The leader declines the request if it runs release 0.5.0, or if its site is not allowed to renew leases. The
+ * <p>The leader declines the request if its site is not allowed to renew leases. The
  * follower then proposes the renewal like an ordinary write, and waits until it has applied the renewal itself. If the
  * follower checked the user's permissions against an outdated state, the leader checks them again.
  *

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,8 +22,7 @@ import java.util.stream.Stream;
  * each other member, and repeats this until that member responds with its own size.
  *
  * <p>The received sizes are saved to disk. The size of a member that is down still matters, because that member must
- * later have enough memory for everything that was added in its absence. Members that run release 0.6.0 or older do not
- * report a size, and apply a limit only to the calls that they receive themselves.
+ * later have enough memory for everything that was added in its absence.
  *
  * <p>The clock thread calls this class periodically, and event loops deliver requests and responses. All of these
  * threads synchronize on this object.
@@ -33,7 +31,6 @@ public final class MemberHeapExchange {
     public static final String KIND = "heap";
 
     private static final Duration ROUND = Duration.ofSeconds(2);
-    private static final Pattern SILENT_RELEASES = Pattern.compile("0\\.[1-6]\\..*");
 
     private final long selfId;
     private final MemberMemory own;
@@ -97,8 +94,7 @@ public final class MemberHeapExchange {
             return List.of();
         }
         askedNanos = OptionalLong.of(nowNanos);
-        return reportingPeers()
-                .map(MemberRecord::getMemberId)
+        return peers().map(MemberRecord::getMemberId)
                 .filter(id -> !informed.contains(id))
                 .toList();
     }
@@ -115,17 +111,14 @@ public final class MemberHeapExchange {
         });
     }
 
-    private Stream<MemberRecord> reportingPeers() {
-        return MembershipQuorumChecks.staying(members)
-                .filter(member -> member.getMemberId() != selfId)
-                .filter(member ->
-                        !SILENT_RELEASES.matcher(member.getProductVersion()).matches());
+    private Stream<MemberRecord> peers() {
+        return MembershipQuorumChecks.staying(members).filter(member -> member.getMemberId() != selfId);
     }
 
     private MemberHeaps collect() {
         return new MemberHeaps(
                 own.reportedBy(nameOf(selfId)),
-                reportingPeers().map(member -> heapOf(member.getMemberId())).toList());
+                peers().map(member -> heapOf(member.getMemberId())).toList());
     }
 
     private MemberHeaps.Heap heapOf(long id) {

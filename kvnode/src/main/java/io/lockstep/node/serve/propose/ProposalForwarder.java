@@ -33,9 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the table does not contain the request, the leader records the request as cancelled before it responds with
  *       FAILED. It refuses the request if it arrives later. If the table may have evicted the request, the leader
  *       responds with UNKNOWN instead.
- *   <li>If the query itself fails, the follower has learned nothing about the request, and requeues nothing. This case
- *       includes leaders that run release 0.6.0 or older, which do not record requests and have no handler for the
- *       query.
+ *   <li>If the query itself fails, the follower has learned nothing about the request, and requeues nothing.
  *   <li>The start of a later term and a FAILED response may both try to requeue the same command at the same time.
  *       {@link PendingCall} lets only one of them succeed.
  * </ol>

@@ -77,7 +77,7 @@ public final class TestCluster implements AutoCloseable {
             return new RaftConfig(
                     me,
                     "n" + number,
-                    "0.1.0-test",
+                    "test",
                     RaftConfig.Cluster.of(clusterId, members),
                     directory,
                     new RaftConfig.Port(

@@ -92,7 +92,7 @@ class PeerTransportTest {
         RaftConfig config = new RaftConfig(
                 self,
                 "test",
-                "test",
+                nextVersion,
                 RaftConfig.Cluster.of(clusterId, members),
                 Path.of("unused"),
                 new RaftConfig.Port(
@@ -105,6 +105,11 @@ class PeerTransportTest {
         PeerTransport transport = PeerTransport.start(config, guest -> true, TestLoops.CLIENTS);
         open.add(transport);
         return transport;
+    }
+
+    private PeerTransport start(PeerMember self, String version) throws RaftStartException {
+        nextVersion = version;
+        return start(self);
     }
 
     private PeerTransport start(PeerMember self) throws RaftStartException {
@@ -355,6 +360,24 @@ class PeerTransportTest {
     }
 
     @Test
+    void peerOfAReleaseBeforeThePreviousOne_isRefusedWithTheSteps() throws Exception {
+        PeerTransport old = start(one, "0.7.0");
+        start(two, "0.9.0");
+        await().atMost(TIMEOUT).until(() -> refusal(old) != null);
+        assertThat(refusal(old)).contains("member 1 runs 0.7.0", "stop all members", "than 0.9.0");
+        assertThat(old.isUsable(2)).isFalse();
+    }
+
+    @Test
+    void peerOfAReleaseBeforeThePreviousOne_isNotUsedAlthoughItAccepts() throws Exception {
+        PeerTransport caller = start(one, "0.9.0");
+        start(two, "0.3.0-SNAPSHOT");
+        await().atMost(TIMEOUT).until(() -> refusal(caller) != null);
+        assertThat(refusal(caller)).contains("member 2 runs 0.3.0-SNAPSHOT", "stop all members");
+        assertThat(caller.isUsable(2)).isFalse();
+    }
+
+    @Test
     void peerThatIsSomebodyElse_isRefused() throws Exception {
         PeerTransport caller = start(one);
         PeerMember other =
@@ -424,6 +447,8 @@ class PeerTransportTest {
             open.remove(intruder);
         }
     }
+
+    private String nextVersion = "test";
 
     @TempDir
     Path directory;

@@ -26,16 +26,15 @@ class MemberHeapExchangeTest {
     Path temp;
 
     private final Map<Long, MemberHeapExchange> running = new HashMap<>();
-    private List<MemberRecord> members = List.of(member(1, "0.7.0"), member(2, "0.7.0"));
+    private List<MemberRecord> members = List.of(member(1), member(2));
     private long nowNanos;
     private int calls;
 
-    private static MemberRecord member(long id, String version) {
+    private static MemberRecord member(long id) {
         return MemberRecord.newBuilder()
                 .setMemberId(id)
                 .setName("n" + id)
                 .setLearner(id == 2)
-                .setProductVersion(version)
                 .build();
     }
 
@@ -86,13 +85,9 @@ class MemberHeapExchangeTest {
     }
 
     @Test
-    void memberThatGoesBackToAnOldReleaseOrIsRemoved_limitsNothing() {
+    void memberThatIsRemoved_limitsNothing() {
         start(1, 4096);
         start(2, 192);
-
-        members = List.of(member(1, "0.7.0"), member(2, "0.6.0"));
-        tick();
-        assertThat(smallest(0)).startsWith("member n1 ");
 
         members = members.subList(0, 1);
         tick();
