@@ -14,11 +14,13 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.lockstep.node.config.Setting;
 import io.lockstep.node.config.Settings;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Properties;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,29 +30,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Who may import whom: the table of docs/internals/packages.md, and what keeps replicated code deterministic (I12). */
+/** Who may import whom: the table in allowed-imports.properties, and what keeps replicated code deterministic (I12). */
 @Tag("full")
 class ImportRulesTest {
     private static final String BASE = "io.lockstep.node";
 
-    private static final Path PAGE = Path.of("../docs/internals/packages.md");
-    private static final String TABLE_HEAD = "| package | job |";
-    private static final Pattern NAME = Pattern.compile("`([^`]+)`");
+    private static final String TABLE = "allowed-imports.properties";
+    private static final Path DIAGRAM = Path.of("../docs/internals/packages.svg");
 
-    /** A row of the table: these packages may import each other, admission, the clock, the layout, and what the row names. */
-    private record Row(List<String> packages, List<String> imports) {
-        static Row parse(String line) {
-            String[] cells = line.split("\\|", -1);
-            return new Row(names(cells[1]), names(cells[3]));
-        }
-
-        private static List<String> names(String cell) {
-            return NAME.matcher(cell).results().map(name -> name.group(1)).toList();
-        }
-
+    /** A row of the table: the package may import itself, admission, the clock, the layout, and what the row names. */
+    private record Row(String packageName, List<String> imports) {
         /** A name is that of a package, or of a class and what is nested in it. */
         boolean allows(JavaClass target) {
-            return Stream.of(packages, imports, List.of("base.admission", "base.clock", "base.layout"))
+            return Stream.of(imports, List.of(packageName, "base.admission", "base.clock", "base.layout"))
                     .flatMap(List::stream)
                     .map(name -> BASE + "." + name)
                     .anyMatch(name -> target.getPackageName().equals(name)
@@ -61,13 +53,14 @@ class ImportRulesTest {
 
     /** All packages but the root, and wiring and embedded, which have rules of their own. */
     private static List<Row> rows() throws IOException {
-        return Files.readAllLines(PAGE).stream()
-                .dropWhile(line -> !line.startsWith(TABLE_HEAD))
-                .skip(2)
-                .takeWhile(line -> line.startsWith("|"))
-                .filter(line ->
-                        Stream.of("| root", "| `boot.wiring`", "| `embedded`").noneMatch(line::startsWith))
-                .map(Row::parse)
+        Properties table = new Properties();
+        try (InputStream in = ImportRulesTest.class.getResourceAsStream("/" + TABLE)) {
+            table.load(in);
+        }
+        return table.stringPropertyNames().stream()
+                .sorted()
+                .map(name -> new Row(
+                        name, Pattern.compile(" +").splitAsStream(table.getProperty(name)).toList()))
                 .toList();
     }
 
@@ -84,22 +77,20 @@ class ImportRulesTest {
     Stream<DynamicTest> everyPackage_importsOnlyWhatTheTableNames() throws IOException {
         return rows().stream()
                 .map(row -> DynamicTest.dynamicTest(
-                        String.join(", ", row.packages()),
+                        row.packageName(),
                         () -> noClasses()
                                 .that()
-                                .resideInAnyPackage(row.packages().stream()
-                                        .map(name -> BASE + "." + name)
-                                        .toArray(String[]::new))
+                                .resideInAPackage(BASE + "." + row.packageName())
                                 .should()
                                 .dependOnClassesThat(resideInAPackage(BASE + "..")
-                                        .and(describe("are not in its row of " + PAGE, target -> !row.allows(target))))
+                                        .and(describe("are not in its row of " + TABLE, target -> !row.allows(target))))
                                 .check(classes)));
     }
 
     @Test
     void everyPackage_isInTheTable() throws IOException {
         String[] known = Stream.concat(
-                        rows().stream().flatMap(row -> row.packages().stream()), Stream.of("boot.wiring", "embedded"))
+                        rows().stream().map(Row::packageName), Stream.of("boot.wiring", "embedded"))
                 .map(name -> BASE + "." + name)
                 .toArray(String[]::new);
         classes()
@@ -163,7 +154,7 @@ class ImportRulesTest {
 
     @Test
     void topLevelPackages_areThoseOfTheDiagram() throws IOException {
-        String diagram = Files.readString(PAGE.resolveSibling("packages.svg"));
+        String diagram = Files.readString(DIAGRAM);
         assertThat(classes.stream()
                         .map(JavaClass::getPackageName)
                         .filter(name -> !name.equals(BASE))
