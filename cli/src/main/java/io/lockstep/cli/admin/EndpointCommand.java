@@ -240,7 +240,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
             } else if (results.stream().allMatch(ResponsePrinter.EndpointHealth::healthy)) {
                 return CommandFailed.DONE;
             } else {
-                console().error("an alarm is active: docs/operate/alarms.md says what to do");
+                console().error("an alarm is active: docs/operate/recovery.md says what to do");
             }
             return CommandFailed.FAILED;
         }

@@ -135,7 +135,7 @@ final class ErrorsPageTest {
             row(
                     Retry.SAFE_AFTER_A_FIX,
                     "The store has reached its quota, or a node's disk is nearly full. [Free some space, and disarm"
-                            + " the alarm](../operate/alarms.md). If the server is etcd, the write may have been"
+                            + " the alarm](../operate/recovery.md#a-disk-is-full). If the server is etcd, the write may have been"
                             + " applied",
                     KvError.NO_SPACE),
             row(
