@@ -8,7 +8,7 @@ export const ADVICE = {
       { text: 'The picture of the cluster marks the member. Select it, and press Heal. It then catches up by itself.' },
       { text: 'For a cluster of "kv up", "kv heal" also ends cuts and delays, and "kv start all" ends pauses.' },
     ],
-    manual: 'docs/use/faults.md',
+    manual: 'docs/use/lab.md#faults-on-demand',
   },
   member: {
     title: 'A member does not answer',
