@@ -1,6 +1,7 @@
 package io.lockstep.manual;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,6 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that every reference to a page of the manual resolves, and that the index lists every page. */
 @Tag("full")
@@ -32,16 +36,8 @@ final class LinksTest {
     @Test
     void relativeLinks_inEveryMarkdownFile_resolve() throws IOException {
         List<Path> pages = pagesBelow(ROOT);
-        List<String> broken = new ArrayList<>();
-        for (Path page : pages) {
-            for (String link : links(page)) {
-                if (!resolves(page, link)) {
-                    broken.add(ROOT.relativize(page) + ": " + link);
-                }
-            }
-        }
         assertThat(pages).contains(ROOT.resolve("README.md"), DOCS.resolve("use/tutorial.md"));
-        assertThat(broken).isEmpty();
+        assertThat(brokenLinks(pages)).isEmpty();
     }
 
     @Test
@@ -69,6 +65,37 @@ final class LinksTest {
         assertThat(pagesBelow(DOCS)).filteredOn(page -> !listed.contains(page)).isEmpty();
     }
 
+    /** The packages leave out the pages for developers, to which the other pages link. */
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void packagedManual_withoutTheInternals_hasNoDeadLink(@TempDir Path home) throws Exception {
+        Process copy = new ProcessBuilder(ROOT.resolve("dist/src/main/build/copy-manual").toString(), home.toString())
+                .redirectErrorStream(true)
+                .start();
+        String printed = new String(copy.getInputStream().readAllBytes(), ISO_8859_1);
+        assertThat(copy.waitFor()).as(printed).isZero();
+
+        try (Stream<Path> files = Files.walk(home)) {
+            assertThat(brokenLinks(files.filter(LinksTest::isPage).toList())).isEmpty();
+        }
+        assertThat(home.resolve("docs/internals")).doesNotExist();
+        assertThat(home.resolve("docs/README.md"))
+                .content(UTF_8)
+                .contains("[tutorial](use/tutorial.md)", "guards (`docs/internals/guards.md` in the source)");
+    }
+
+    private static List<String> brokenLinks(List<Path> pages) throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path page : pages) {
+            for (String link : links(page)) {
+                if (!resolves(page, link)) {
+                    broken.add(page + ": " + link);
+                }
+            }
+        }
+        return broken;
+    }
+
     private static boolean resolves(Path from, String link) throws IOException {
         String[] parts = link.split("#", 2);
         Path target = parts[0].isEmpty() ? from : from.resolveSibling(parts[0]);
@@ -93,9 +120,11 @@ final class LinksTest {
     }
 
     private static List<Path> pagesBelow(Path folder) throws IOException {
-        return filesBelow(folder).stream()
-                .filter(file -> file.toString().endsWith(".md"))
-                .toList();
+        return filesBelow(folder).stream().filter(LinksTest::isPage).toList();
+    }
+
+    private static boolean isPage(Path file) {
+        return file.toString().endsWith(".md");
     }
 
     /** Returns the files of every module and of its source folders. */
