@@ -21,14 +21,13 @@ class NamedTestsTest {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"docs/internals/etcd-bugs.md", "docs/internals/etcd-corner-cases.md", "docs/use/divergence.md"})
+    @ValueSource(strings = {"docs/internals/etcd-corner-cases.md", "docs/use/divergence.md"})
     void everyRow_namesTestsThatExist(String page) throws IOException {
         Map<String, String> tests = testSources();
         List<String> wrong = new ArrayList<>();
         int rows = 0;
         for (String line : Files.readAllLines(ROOT.resolve(page))) {
-            if (!line.startsWith("| ") || line.startsWith("| bug |") || line.startsWith("| what")) {
+            if (!line.startsWith("| ") || line.startsWith("| what")) {
                 continue;
             }
             rows++;

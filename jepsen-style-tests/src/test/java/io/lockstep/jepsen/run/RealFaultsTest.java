@@ -46,7 +46,7 @@ final class RealFaultsTest {
         check(cell, lockstep());
     }
 
-    /** Nobody else has what it acknowledged. */
+    /** Nobody else has what it acknowledged. etcd #14370: a cluster of one acknowledged writes before they were on disk. */
     @Test
     void lockstep_aloneUnderPowerCuts_losesNothing() throws IOException {
         check(new MatrixCell("set", "power-all", 10, 111, 1, ClientLibrary.STUBS, false, ""), lockstep());

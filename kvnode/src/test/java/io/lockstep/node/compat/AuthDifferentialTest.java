@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random calls of random users, with auth on and off, get the same answers as from a real etcd. */
+/**
+ * Random calls of random users, with auth on and off, get the same answers as from a real etcd. That includes the text of
+ * a failed log-in, which other servers of etcd's API get wrong.
+ */
 @Tag("full")
 class AuthDifferentialTest {
     private static final int FIRST_SEED = Integer.getInteger("differential.firstSeed", 1);

@@ -17,7 +17,11 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random requests get the same answers, field by field, as from a real etcd. */
+/**
+ * Random requests get the same answers, field by field, as from a real etcd. Other servers of etcd's API have left gaps
+ * between revisions, for which watches then waited (kine #71, #82). They have also used a lease id twice, and given a
+ * missing lease the TTL 0 instead of -1.
+ */
 @Tag("full")
 class DifferentialTest {
     private static final int SEEDS = Integer.getInteger("differential.seeds", 50);

@@ -35,8 +35,11 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What an API server of Kubernetes asks of etcd: objects that are created, changed and deleted by comparison with their
- * revision, lists in pages of one revision, watches from there on, and compactions that several agree on by a key. First on
- * a real etcd, to see that the test expects the right things.
+ * revision, lists in pages of one revision, watches from there on, and compactions that several agree on by a key. First
+ * on a real etcd, to see that the test expects the right things. Other servers of etcd's API have failed here. They
+ * refused a compaction with another text, so that clients looped for ever (k3s #1290). Their count or more was wrong or
+ * missing, so that lists ended too early. The event of a deletion had no revision, and the failure branch of a transaction
+ * was read later than its comparison.
  */
 @Tag("full")
 class KubernetesUseTest {

@@ -108,7 +108,7 @@ class LeaseTest {
         }
     }
 
-    /** etcd #20616: a success after the revoke. */
+    /** etcd #20616: a success after the revoke. Here a keep-alive is a command, and its response is the result in the log. */
     @Test
     @Tag("full")
     void keepAlive_afterARevokeThatWasAcknowledged_neverSucceeds() {
@@ -168,6 +168,7 @@ class LeaseTest {
         await().atMost(TIMEOUT).until(() -> !isThere(another, "stuck"));
     }
 
+    /** Other servers of etcd's API fail with Unknown or Internal while there is no leader, so that clients do not retry. */
     @Test
     @Tag("full")
     void keepAlive_whileNobodyLeads_isToldUnavailable() {

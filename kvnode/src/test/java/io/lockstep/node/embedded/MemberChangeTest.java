@@ -254,6 +254,10 @@ class MemberChangeTest {
                 .hasMessageContaining("the member has started before with another data directory");
     }
 
+    /**
+     * etcd #19557: the promotion of a learner was lost, and removed members returned. Here there is one member list, in
+     * the replicated state, and Raft's configuration follows it.
+     */
     @Test
     @Tag("full")
     void leaderLostRightAfterAChange_nextOneFinishesIt() {

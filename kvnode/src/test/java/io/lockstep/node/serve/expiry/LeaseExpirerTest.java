@@ -134,7 +134,11 @@ class LeaseExpirerTest {
         assertThat(endedLeases()).containsExactly(1L);
     }
 
-    /** etcd #15247, #17465: a former leader that was stuck finds all leases overdue as it wakes up. */
+    /**
+     * etcd #15247, #17465: a former leader that was stuck finds all leases overdue as it wakes up. Here a majority
+     * confirms the leader first. The command also names the grant, the renewal and the term, and is rejected if one has
+     * changed.
+     */
     @Test
     void leaderThatWasStuck_endsNothingUnlessAMajorityConfirmsIt() {
         for (int id = 1; id <= 50; id++) {

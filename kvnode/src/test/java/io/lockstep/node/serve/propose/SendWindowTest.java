@@ -132,6 +132,10 @@ class SendWindowTest {
         assertThat(sendAll(near)).isEqualTo(SendWindow.MIN_ENTRIES);
     }
 
+    /**
+     * etcd #22450: a leader's backlog never shrank after a stall. Here the leader sends only as much as the log has
+     * recently completed, and the rest waits in a bounded queue.
+     */
     @ParameterizedTest
     @ValueSource(ints = {10, 150, 300})
     @Tag("full")

@@ -14,6 +14,11 @@ import org.junit.jupiter.api.Test;
 class ReadRoundsTest {
     private final SimulatedReads reads = new SimulatedReads();
 
+    /**
+     * etcd #20418, #21375: linearizable reads were stale after a pause, or if a request was repeated while the leader
+     * changed. Here a read never joins a round that has started, each attempt is a new round, and responses to older ones
+     * are ignored.
+     */
     @Test
     void read_whileARoundIsInFlight_joinsTheNext() {
         WaitingRead first = reads.read();

@@ -104,6 +104,7 @@ class WatchCoreTest {
         assertThat(core.watchers()).isZero();
     }
 
+    /** etcd #20221: a watch from a future revision got older events and notifications. */
     @Test
     void futureRevision_isSilentUntilThen() {
         core.create(
@@ -138,7 +139,11 @@ class WatchCoreTest {
         assertThat(sink.answers.get(2).revision()).isEqualTo(2);
     }
 
-    /** etcd #15220: a notification must not come before an event that it covers. */
+    /**
+     * etcd #15220: a notification must not come before an event that it covers. In kine (#577), a requested notification
+     * came before the events, or was about one watch instead of the stream. Here one thread sends both, and the
+     * notification has the revision that was sent last.
+     */
     @Test
     void progress_whileABatchWaits_tellsOnlyOfWhatWasSent() {
         core.create(stream, watch("a").build());
@@ -188,6 +193,7 @@ class WatchCoreTest {
         assertThat(sink.answers).hasSize(3);
     }
 
+    /** kine #238: a watch from a compacted revision got events first, and then the error. */
     @Test
     void compactedStart_isCreatedAndThenCancelledWithTheRevision() {
         happen("a");
@@ -340,6 +346,7 @@ class WatchCoreTest {
                         "watch 0: 1 at 2", "watch 0: 2 at 3", "watch 0: 1 at 4", "watch 1: 4 at 4", "watch 2: 4 at 4");
     }
 
+    /** In kine, events arrived after the response to a cancel. */
     @Test
     void cancelled_hearsNothingMoreAndUnknownIdIsSilence() {
         core.create(stream, watch("a").build());

@@ -153,7 +153,11 @@ class AuthCommandsTest {
         assertThat(as("u", Command.newBuilder().setDeleteRange(delete))).isNull();
     }
 
-    /** CVE-2026-33413: an etcd before 3.5.28 let anyone compact. */
+    /**
+     * CVE-2026-33413: an etcd before 3.5.28 let anyone compact. Anyone could also change alarms, grant and renew leases,
+     * and list members. Here every method is declared together with its access rule, and a method without one stops the
+     * node from starting.
+     */
     @Test
     void compaction_byAnyoneButRoot_isRefused() {
         enable();
@@ -164,7 +168,10 @@ class AuthCommandsTest {
         assertThat(run(compact.clone().clearUser().setByCluster(true))).isNull();
     }
 
-    /** CVE-2026-33343: an etcd before 3.5.28 did not look into nested transactions. */
+    /**
+     * CVE-2026-33343: an etcd before 3.5.28 did not look into nested transactions. Before 3.5.30, prev_kv of a nested put
+     * needed no permission to read.
+     */
     @Test
     void txn_isJudgedInBothBranchesAndAllThatIsNested() {
         enable();

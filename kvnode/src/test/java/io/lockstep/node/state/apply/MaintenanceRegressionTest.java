@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What maintenance broke in etcd: docs/internals/etcd-bugs.md. */
+/** What maintenance has broken in etcd. */
 class MaintenanceRegressionTest {
     @TempDir
     Path temp;
@@ -35,7 +35,10 @@ class MaintenanceRegressionTest {
         }
     }
 
-    /** etcd #14685: a defragmentation lost the applied index, and entries were applied twice. */
+    /**
+     * etcd #14685: a defragmentation lost the applied index, and entries were applied twice. Here the applied index is
+     * stored with the data, and rewritten with it.
+     */
     @Test
     void crashAfterDefragment_replayOfTheLog_appliesNothingTwice() throws Exception {
         Path crashed;
@@ -64,7 +67,10 @@ class MaintenanceRegressionTest {
         }
     }
 
-    /** etcd #20653: a snapshot that was installed while the member defragmented damaged the store. */
+    /**
+     * etcd #20653: a snapshot that was installed while the member defragmented damaged the store. Here the snapshot is
+     * opened next to the old state, which is closed when nothing uses it any more.
+     */
     @Test
     void install_whileDefragmenting_givesTheStateOfTheSnapshot() {
         try (StateHarness from = new StateHarness(temp.resolve("from"));
@@ -95,7 +101,10 @@ class MaintenanceRegressionTest {
         }
     }
 
-    /** etcd #17780: after a crash in a compaction that left no key, the revision was that of the newest key left. */
+    /**
+     * etcd #17780: after a crash in a compaction that left no key, the revision was that of the newest key left. Here the
+     * revision is stored separately.
+     */
     @Test
     void crashInCompaction_noKeyIsLeft_revisionStays() throws Exception {
         Path crashed;
@@ -121,7 +130,10 @@ class MaintenanceRegressionTest {
         }
     }
 
-    /** etcd #18667: members that had compacted to different depths applied a transaction that reads an old revision differently. */
+    /**
+     * etcd #18667: members that had compacted to different depths applied a transaction that reads an old revision
+     * differently. Here the compact revision in the log decides what can be read.
+     */
     @Test
     void txnThatReadsACompactedRevision_isAppliedAlikeHoweverFarTheCompactionIs() {
         try (StateHarness swift = new StateHarness(temp.resolve("swift"));

@@ -102,6 +102,7 @@ class ReplicatedStateTest {
         }
     }
 
+    /** etcd #13766: the revision was inconsistent after a crash under load. Here the applied index and the data are one write. */
     @Test
     void crash_losesOnlyWhatWasNotFlushedAndReplayBringsItBack() throws Exception {
         try (StateHarness node = open()) {

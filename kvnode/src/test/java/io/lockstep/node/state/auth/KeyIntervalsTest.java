@@ -81,7 +81,7 @@ class KeyIntervalsTest {
         assertThat(looks.get()).isLessThan(12);
     }
 
-    /** A signed comparison would put 0x80 before 0x7f. */
+    /** A signed comparison would put 0x80 before 0x7f. Other Java servers of etcd's API order their keys that way. */
     @Test
     void bytes_areUnsigned() {
         assertThat(covers("\u007f..\u0081", "\u0080", "")).isTrue();

@@ -31,6 +31,7 @@ class HttpEndpointTest {
         port.close();
     }
 
+    /** Other servers of etcd's API return a boolean instead of a string. */
     @Test
     void health_allWell_saysTrueAsText() throws Exception {
         answers("/health", 200, "{\"health\":\"true\",\"reason\":\"\"}");

@@ -34,6 +34,7 @@ class UnaryJsonGatewayTest {
         port.close();
     }
 
+    /** Other servers of etcd's API write 64-bit numbers as numbers instead of strings. */
     @Test
     void kv_putRangeDelete_readLikeEtcd() throws Exception {
         answers("kv/put", "{\"key\":\"Zm9v\",\"value\":\"YmFy\"}", 200, "{" + header(2) + "}");
@@ -80,6 +81,7 @@ class UnaryJsonGatewayTest {
         answers("kv/txn", "{\"success\":[{}]}", 400, error(3, "etcdserver: key not found"));
     }
 
+    /** Other servers of etcd's API lack Status or MemberList, so that clients can't learn the endpoints. */
     @Test
     void maintenanceAndCluster_readLikeEtcd() throws Exception {
         answers(
