@@ -69,7 +69,8 @@ final class LinksTest {
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void packagedManual_withoutTheInternals_hasNoDeadLink(@TempDir Path home) throws Exception {
-        Process copy = new ProcessBuilder(ROOT.resolve("dist/src/main/build/copy-manual").toString(), home.toString())
+        Process copy = new ProcessBuilder(
+                        ROOT.resolve("dist/src/main/build/copy-manual").toString(), home.toString())
                 .redirectErrorStream(true)
                 .start();
         String printed = new String(copy.getInputStream().readAllBytes(), ISO_8859_1);

@@ -60,7 +60,10 @@ class ImportRulesTest {
         return table.stringPropertyNames().stream()
                 .sorted()
                 .map(name -> new Row(
-                        name, Pattern.compile(" +").splitAsStream(table.getProperty(name)).toList()))
+                        name,
+                        Pattern.compile(" +")
+                                .splitAsStream(table.getProperty(name))
+                                .toList()))
                 .toList();
     }
 
@@ -89,8 +92,7 @@ class ImportRulesTest {
 
     @Test
     void everyPackage_isInTheTable() throws IOException {
-        String[] known = Stream.concat(
-                        rows().stream().map(Row::packageName), Stream.of("boot.wiring", "embedded"))
+        String[] known = Stream.concat(rows().stream().map(Row::packageName), Stream.of("boot.wiring", "embedded"))
                 .map(name -> BASE + "." + name)
                 .toArray(String[]::new);
         classes()
