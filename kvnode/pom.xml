@@ -8,8 +8,8 @@
     <artifactId>lockstep</artifactId>
     <version>0.9.0-SNAPSHOT</version>
   </parent>
-  <!-- Not lockstep-kvnode, as the folder suggests: the first release gave that name to the server together with its JUnit extension.
-       Projects depend on it for both, so it belongs to kvnode/testing. This is the server alone. -->
+  <!-- Not lockstep-kvnode, as the folder suggests: that is the name of the server together with its JUnit extension, which
+       kvnode/testing builds. This is the server alone. -->
   <artifactId>lockstep-server</artifactId>
   <name>Lockstep server</name>
   <description>The server, which an application can embed.</description>

@@ -9,7 +9,7 @@
     <version>0.9.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <!-- The first release's name for the server together with the JUnit extension. Projects that depend on it still get both, since
+  <!-- The server together with the JUnit extension. Projects that depend on it get both, since
        this module depends on lockstep-server, which the folder kvnode builds. -->
   <artifactId>lockstep-kvnode</artifactId>
   <name>Lockstep server for tests</name>

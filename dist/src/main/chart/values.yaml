@@ -31,8 +31,8 @@ resources:
   limits: {memory: 1536Mi}
 
 # The namespaces whose pods may reach the client port, in addition to the release's own: those of applications, and that of Prometheus.
-# ["*"] admits everybody, also from outside the Kubernetes cluster. Default: none. But a release that was installed with a chart up to
-# 0.8.0 keeps admitting everybody until you set this. Tools that only render the chart can't know that: set it before you upgrade.
+# ["*"] admits everybody, also from outside the Kubernetes cluster. Default: none. But an installed release that admits
+# everybody keeps doing so until you set this. Tools that only render the chart can't know that: set it before you upgrade.
 clientNamespaces: null
 
 # Names of secrets with tls.crt, tls.key and ca.crt, as cert-manager makes them.

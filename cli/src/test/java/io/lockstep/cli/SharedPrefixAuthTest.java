@@ -60,7 +60,7 @@ final class SharedPrefixAuthTest {
         assertThat(asRoot(b, "auth disable").err()).contains("site a has auth enabled");
     }
 
-    /** A client of an earlier release checks nothing before it sends these requests. */
+    /** The server must refuse by itself, since a client may check nothing before it sends these requests. */
     @Test
     void link_thatIsNewAndHasAGap_movesNoKeyInEitherDirection() {
         join(a, "a", "b", "10.1.0.1:2379");

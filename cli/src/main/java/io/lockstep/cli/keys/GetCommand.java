@@ -181,7 +181,7 @@ final class GetCommand extends ClientCommand {
         }
     }
 
-    /** Warns instead of failing: the result is still right, and scripts for etcdctl or an earlier release must work. */
+    /** Warns instead of failing: the result is still right, and scripts for etcdctl must work. */
     private void noteNoEffect(String why) {
         console().note("kv: " + why);
     }

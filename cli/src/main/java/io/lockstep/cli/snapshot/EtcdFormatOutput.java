@@ -15,8 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Receives a backup in a temporary folder, and converts it into a snapshot file of etcd. So the conversion works for every source, even for
- * a member of an older release. Like {@link OfflineBackup}, it needs the server's classes.
+ * Receives a backup in a temporary folder, and converts it into a snapshot file of etcd. So the conversion works for every source.
+ * Like {@link OfflineBackup}, it needs the server's classes.
  */
 final class EtcdFormatOutput implements AutoCloseable {
     private final OutputFile target;

@@ -27,8 +27,7 @@ public record SiteHistoryRelation(SiteHistoryRelation.Kind kind, long sharedRevi
     /**
      * A marker that replaces the source's cluster id in a standby's record when the source has lost changes without
      * beginning a new timeline. No cluster has this id, so the standby refuses the source until an operator decides,
-     * even if the source's revision overtakes its own. The marker needs no feature level 3, so release 0.2.0 obeys it
-     * too.
+     * even if the source's revision overtakes its own.
      */
     public static final long DISTRUSTED = -1;
 

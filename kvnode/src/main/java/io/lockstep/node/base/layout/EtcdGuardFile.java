@@ -18,8 +18,7 @@ public record EtcdGuardFile(Path directory) {
     private static final String TEXT = """
             This directory holds data of Lockstep, in the folders raft and state. etcd can't read it, and this file keeps etcd from starting empty here.
             To go back to etcd, run "kv snapshot save etcd.db --format etcd --data-dir THIS-DIRECTORY", and restore that file with etcd's etcdutl.
-            To wipe, copy or restore this member, use the whole directory. This file holds no data.
-            Delete this file only before you run "kv recover" of Lockstep 0.7.0 or older, which takes it for etcd's folder.
+            To wipe, copy or restore this member, use the whole directory. This file holds no data. Don't delete it.
             """;
     private static final String RESTORED = "This directory has not been started since it was restored from ";
 

@@ -66,7 +66,7 @@ public final class SnapshotService {
      */
     public static CompletableFuture<BackupChunkSource> openCurrent(
             StreamCall<?> call, ReadExecutor reads, MemberMaintenance member) {
-        // Lockstep's released clients don't name themselves, and they must never get less than a full backup.
+        // Lockstep's own clients don't name themselves, and they must never get less than a full backup.
         boolean forEtcdsClient = !call.opened().isFromGrpcJava();
         return reads.awaitKeys(call.beginRequest())
                 .exceptionally(failure -> {

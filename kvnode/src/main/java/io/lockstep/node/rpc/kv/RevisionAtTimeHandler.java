@@ -12,10 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/**
- * Serves {@code RevisionAt}. An ambiguous time is an error unless the client asks for candidates, which older clients
- * never do.
- */
+/** Serves {@code RevisionAt}. An ambiguous time is an error unless the client asks for candidates. */
 record RevisionAtTimeHandler(ReadExecutor reads, LongSupplier wallMillis) {
     /** How long one call may use a thread of the read pool to scan the history. */
     private static final Duration MAX_SCAN = Duration.ofSeconds(3);

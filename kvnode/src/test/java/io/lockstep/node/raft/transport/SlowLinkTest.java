@@ -167,7 +167,7 @@ class SlowLinkTest {
         assertThat(near.transferNanos()).isPositive();
     }
 
-    /** An older release does not say in its acknowledgements whether it leads. */
+    /** A request for a vote shows that the peer does not lead, even if its acknowledgements have not said so. */
     @Test
     void forwardedWrite_toAMemberThatAsksForVotes_isNoCongestion() throws Exception {
         congestByAForwardedWrite();
