@@ -8,6 +8,7 @@ import io.lockstep.node.archive.RetentionRound;
 import io.lockstep.node.archive.store.EncryptingStore;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.config.ArchiveSettings;
+import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.time.TimestampFormat;
 import java.io.IOException;
@@ -207,6 +208,10 @@ public final class Archiver implements AutoCloseable {
     }
 
     private @Nullable LeaderRunWriter beginRun(long term) throws IOException {
+        // The leader's first entry raises the level. A chain that began earlier could hold entries without a time.
+        if (source.state().level().inUse() < FeatureLevel.FLOOR) {
+            return null;
+        }
         OptionalLong confirmed =
                 isClosing ? OptionalLong.of(source.clock().wallMillis()) : source.confirmLeadership(term);
         if (confirmed.isEmpty()) {
