@@ -89,20 +89,24 @@ public final class LineEditor implements LineSource, AutoCloseable {
 
     /** The terminal that this process was started at. */
     public static Terminal systemTerminal() throws IOException {
+        return systemTerminalBuilder().build();
+    }
+
+    private static TerminalBuilder systemTerminalBuilder() {
         // JLine's exec provider uses stty and needs no native code. The probe for grapheme clusters is off, because it
         // takes two seconds on a terminal that does not answer it.
-        return TerminalBuilder.builder()
-                .system(true)
-                .provider("exec")
-                .graphemeCluster(false)
-                .build();
+        return TerminalBuilder.builder().system(true).provider("exec").graphemeCluster(false);
     }
 
     /** Reads a line without echo, even if output is redirected. Returns empty if the user cancels. */
     public static Optional<String> secretAtTerminal(String prompt) throws IOException {
-        try (Terminal terminal = systemTerminal()) {
-            return Optional.of(
-                    LineReaderBuilder.builder().terminal(terminal).build().readLine(prompt, '\0'));
+        // JLine leaves the echo on if the type is "dumb". The prompt needs no feature of the terminal.
+        try (Terminal terminal = systemTerminalBuilder().type("ansi").build()) {
+            return Optional.of(LineReaderBuilder.builder()
+                    .terminal(terminal)
+                    .option(LineReader.Option.BRACKETED_PASTE, false)
+                    .build()
+                    .readLine(prompt, '\0'));
         } catch (UserInterruptException | EndOfFileException nothing) {
             return Optional.empty();
         }
