@@ -1,6 +1,6 @@
 /**
- * A TCP relay that injects network faults. Embedded clusters, the fault tests and other tests use it, and a node does
- * not. A relay has threads of its own. This is not an API.
+ * A TCP relay that injects network faults: its gates delay or hold back bytes. Embedded clusters, the fault tests and
+ * other tests use it, and a node does not. A relay has threads of its own. This is not an API.
  */
 @NullMarked
 package io.lockstep.node.base.relay;

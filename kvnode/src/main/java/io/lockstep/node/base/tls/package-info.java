@@ -1,7 +1,7 @@
 /**
  * The certificates and keys of a port: read from their files, checked, and read again when the files change. New
- * connections use the new certificates, and open connections continue while their certificates are
- * trusted. The client port and the peer port call this
+ * connections use the new certificates, and open connections continue while their certificates are trusted. The package
+ * also decides whom a port admits, and generates self-signed certificates. The client port and the peer port call this
  * package on their event loops.
  */
 @NullMarked

@@ -1,6 +1,6 @@
 /**
- * Turns the settings into the addresses and certificates of both ports, and checks them before anything listens. The
- * thread that starts the node calls it.
+ * Turns the settings into the addresses and certificates of both ports, and checks them before anything listens. It
+ * also finds spare ports for tests. The thread that starts the node calls it.
  */
 @NullMarked
 package io.lockstep.node.boot.ports;

@@ -1,5 +1,6 @@
 /**
- * Keeps Raft's configuration consistent with the replicated member list, which is the source of truth.
+ * Keeps Raft's configuration consistent with the replicated member list, which is the source of truth. The package also
+ * decides how a lost member is replaced, publishes this member's attributes, and transfers leadership on request.
  *
  * <p>A membership change is first committed as a command that changes the list. The leader then changes Raft's
  * configuration to match, in small steps that {@code MembershipPlanner} chooses, and records its progress with further

@@ -1,6 +1,6 @@
 /**
- * Sends changes to watchers. A watcher that is up to date receives each change at once. A watcher that is behind is
- * served from the history on disk.
+ * Sends changes and progress notifications to watchers. A watcher that is up to date receives each change at once. A
+ * watcher that is behind is served from the history on disk.
  *
  * <p>{@link io.lockstep.node.serve.watch.WatchHub} has two threads. The thread {@code lockstep-watch}, called the watch
  * thread, owns all state of {@link io.lockstep.node.serve.watch.WatchCore} and sends the events. The thread
