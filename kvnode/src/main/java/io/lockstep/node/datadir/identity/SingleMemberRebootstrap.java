@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives a member a new Raft log in which it is the only member, before the node starts. This is needed for
  * {@code --force-new-cluster}, and for a single-member cluster whose peer address has changed, because Raft's log names
- * the members by their addresses. The cluster id stays the same, because standbys, sessions and tokens of released
- * versions name a site by it.
+ * the members by their addresses. The cluster id stays the same, because standbys, sessions and tokens name a site by
+ * it.
  *
  * <p><b>Crash safety.</b> The new state is built next to the old one, from the old state and the whole log. One rename,
  * to {@code NEXT}, commits the change. Before it, nothing has changed. After it, each start {@linkplain #resume

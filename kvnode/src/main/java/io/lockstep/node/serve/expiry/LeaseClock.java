@@ -28,7 +28,8 @@ public final class LeaseClock implements LeaseListener {
 
     /**
      * The minimum heap size per lease. With less, the leases fill two thirds of the heap, and the member stops. At this
-     * limit, the smallest heap has 2.1 million leases, which is more than release 0.6.0 can keep in its 448 MiB.
+     * limit, the smallest heap has 2.1 million leases, so it opens the states that release 0.6.0 has stored with its
+     * heap of 448 MiB.
      */
     private static final long MIN_HEAP_BYTES_PER_LEASE = 96;
 

@@ -5,8 +5,9 @@ import io.lockstep.proto.share.Row;
 import io.lockstep.proto.share.ShareOrBuilder;
 
 /**
- * Assigns clocks to keys that existed before their prefix was shared, from feature level 4 on. Nobody knows when such a
- * key was written, so it ranks below every write. It may still be the newer version, so the rule NEWEST never drops it.
+ * Assigns clocks to keys that existed before their prefix was shared, except in stored log entries below feature level
+ * 4. Nobody knows when such a key was written, so it ranks below every write. It may still be the newer version, so the
+ * rule NEWEST never drops it.
  */
 final class PreexistingKeyClocks {
     /**

@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * expiry has invalidated the ticket. Another timeline has other rows, so its tickets are never valid. See section 6.3
  * of Ongaro's thesis.
  *
- * <p><b>A full table</b> evicts the oldest row of the user who holds most ({@link WriterShares}), which invalidates only that
- * user's tickets ({@link ForgottenPositions}). Below feature level 5 it evicts the oldest row of all.
+ * <p><b>A full table</b> evicts the oldest row of the user who holds most ({@link WriterShares}), which invalidates
+ * only that user's tickets ({@link ForgottenPositions}). A stored log entry below feature level 5 evicts the oldest row
+ * of all.
  */
 public final class DeduplicationTable {
     private static final String PREFIX = "writer/";
