@@ -56,6 +56,8 @@ class ReleasedApiTest {
             CONSTRUCTOR_REMOVED: io.lockstep.node.config.Upkeep.Upkeep(long, OptionalLong, CompactionRule, Duration, Optional)
             CONSTRUCTOR_REMOVED: io.lockstep.spring.LockstepProperties.LockstepProperties(List, String, String, LockstepProperties$Tls, Duration, Duration)
             FIELD_REMOVED: io.lockstep.api.StatusResponse.LOG_NOTE_FIELD_NUMBER
+            FIELD_REMOVED: io.lockstep.node.error.KvError.ADD_TTL_UNFINISHED
+            FIELD_REMOVED: io.lockstep.node.error.KvError.UPGRADE_UNFINISHED
             METHOD_REMOVED: io.lockstep.api.StatusResponse$Builder.clearLogNote()
             METHOD_REMOVED: io.lockstep.api.StatusResponse$Builder.setLogNote(String)
             METHOD_REMOVED: io.lockstep.api.StatusResponse$Builder.setLogNoteBytes(ByteString)
