@@ -33,14 +33,13 @@
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <nimbus.version>10.11.1</nimbus.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <yaml.version>3.2</yaml.version>
     <prometheus.version>1.10.0</prometheus.version>
     <asm.version>9.11.1</asm.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- Later releases of the linter need Java 21. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
   </properties>
 
   <dependencyManagement>
@@ -259,7 +258,7 @@
       <dependency>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>animal-sniffer-annotations</artifactId>
-        <version>1.30.0</version>
+        <version>1.30.1</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
@@ -275,7 +274,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -14,7 +14,7 @@
   <description>Lets a node keep its archive in S3.</description>
 
   <properties>
-    <aws.version>2.61.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <module.name>lockstep.s3</module.name>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -35,7 +35,7 @@ public final class PatchCompiler {
         Path classes = Files.createDirectories(folder.resolve("classes"));
         Path project = projectOf(patch);
         List<String> arguments = new ArrayList<>(List.of(
-                "-nowarn", "-proc:none", "-parameters", "--release", "17", "-cp", classPath, "-d", classes.toString()));
+                "-nowarn", "-proc:none", "-parameters", "--release", "25", "-cp", classPath, "-d", classes.toString()));
         for (String file : changedBy(patch)) {
             Path copy = sources.resolve(file);
             Files.createDirectories(copy.getParent());
