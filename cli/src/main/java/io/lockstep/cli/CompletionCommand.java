@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
             "  source <(kv completion zsh)            in ~/.zshrc"
         })
 final class CompletionCommand implements Callable<Integer> {
-    private enum Shell {
+    enum Shell {
         bash,
         zsh
     }

@@ -155,16 +155,12 @@ public final class Kv {
 
     private static int withoutCommand(SplitCommandLine commandLine, Console console) {
         for (String option : commandLine.rest()) {
-            switch (option) {
-                case "-h", "--help" -> {
-                    return help(List.of(), console);
-                }
-                case "-V", "--version" -> {
-                    return new VersionCommand(console).call();
-                }
+            return switch (option) {
+                case "-h", "--help" -> help(List.of(), console);
+                case "-V", "--version" -> new VersionCommand(console).call();
                 default ->
                     throw CommandFailed.usage(RawArgumentBytes.quoted(option) + " needs a command: see \"kv help\"");
-            }
+            };
         }
         help(List.of(), console);
         return CommandFailed.USAGE;

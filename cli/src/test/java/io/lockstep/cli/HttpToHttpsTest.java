@@ -145,7 +145,7 @@ final class HttpToHttpsTest {
     }
 
     private int port(String name) {
-        return ports.computeIfAbsent(name, unused -> TestPortAllocator.take());
+        return ports.computeIfAbsent(name, _ -> TestPortAllocator.take());
     }
 
     private boolean peerPortSpeaksPlainText(int member) {

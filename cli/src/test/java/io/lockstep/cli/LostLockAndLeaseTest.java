@@ -183,7 +183,7 @@ final class LostLockAndLeaseTest {
     @Test
     void waiter_thatGetsSigterm_leavesTheQueueSilently() throws Exception {
         try (Lease lease = client.keys().openLease(Duration.ofHours(1));
-                Lock unused = client.keys().lock("busy", lease, TIMEOUT)) {
+                Lock _ = client.keys().lock("busy", lease, TIMEOUT)) {
             Process waiter = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),

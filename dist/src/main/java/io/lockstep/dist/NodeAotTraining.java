@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The training run for a node's class archive (CDS or AOT cache). It runs a typical workload on a cluster, so that the
- * JVM can archive the classes that a node loads and, from JDK 25 on, the profiles of its hot methods.
+ * JVM can archive the classes that a node loads and the profiles of its hot methods.
  *
  * <p>Three members run in this JVM, and their leader is killed, paused and stopped once. Three more then run with TLS. The
  * clients run in another process, to keep their code out of the archive.

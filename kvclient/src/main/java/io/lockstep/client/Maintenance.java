@@ -216,7 +216,7 @@ public final class Maintenance {
                     .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                     .snapshot(SnapshotRequest.getDefaultInstance());
             try {
-                var unused = pieces.hasNext(); // waits for the first piece, or throws the refusal
+                var _ = pieces.hasNext(); // waits for the first piece, or throws the refusal
                 return pieces;
             } catch (StatusRuntimeException failed) {
                 if (!caller.balancer().dropsToken(failed.getStatus().getDescription())

@@ -32,7 +32,7 @@ public final class Txn {
     private final TxnRequest settings;
 
     /** The thread that made this copy. Another thread may be about to use it, so only this one can have dropped it. */
-    private final long threadId = Thread.currentThread().getId();
+    private final long threadId = Thread.currentThread().threadId();
 
     /** The newest copy that has more steps. A race on this field or the next can at most hide a dropped copy. */
     private @Nullable Txn extended;
@@ -81,7 +81,7 @@ public final class Txn {
         Txn copy = extended;
         if (copy != null
                 && !copy.used
-                && copy.threadId == Thread.currentThread().getId()) {
+                && copy.threadId == Thread.currentThread().threadId()) {
             extended = null;
             Stream.concat(
                             copy.success.stream().skip(success.size()),

@@ -210,7 +210,7 @@ final class AfterARestoreTest {
         node.close();
         String elsewhere = "http://127.0.0.1:" + TestPortAllocator.take();
         EmbeddedConfig config = NodeConfig.embedded(folder.resolve("wiped")).memberOf("n", peers, "before");
-        try (KvNode unused = KvNode.start(config.clientUrls(elsewhere).build());
+        try (KvNode _ = KvNode.start(config.clientUrls(elsewhere).build());
                 KvClient other =
                         KvClient.builder().endpoints(elsewhere).timeout(TIMEOUT).build()) {
             refill.accept(other.keys());
@@ -300,7 +300,7 @@ final class AfterARestoreTest {
     void watch_ofAClusterThatWasWiped_reportsANewClusterAndNoCompaction() {
         keys.put("k", "v");
         CompletableFuture<ClientException> ended = new CompletableFuture<>();
-        try (Watch unused = keys.watch(WatchOptions.prefix("k"), event -> {}, ended::complete)) {
+        try (Watch _ = keys.watch(WatchOptions.prefix("k"), event -> {}, ended::complete)) {
             node.close();
             startNode("after");
 

@@ -65,11 +65,9 @@ final class BackPressureTest {
                         builder(member, new CallLimits(100, 10_000, 100)).build()) {
             member.delayMillis = 20;
             ByteString large = ByteString.copyFrom(new byte[4_000]);
-            CompletableFuture<?>[] puts = new CompletableFuture<?>[2];
+            CompletableFuture<?>[] puts = new CompletableFuture<?>[4];
             for (int i = 0; i < puts.length; i++) {
-                puts[i] = CompletableFuture.allOf(
-                        client.keys().async().put(KEY, large, PutOptions.DEFAULT),
-                        client.keys().async().put(KEY, large, PutOptions.DEFAULT));
+                puts[i] = client.keys().async().put(KEY, large, PutOptions.DEFAULT);
             }
 
             CompletableFuture.allOf(puts).join();

@@ -227,7 +227,7 @@ class NumberedWritesTest extends OnThreeNodes {
             assertThat(keys.read("stock").first().orElseThrow().lease()).isEqualTo(lease);
 
             CountDownLatch putAndDeleted = new CountDownLatch(2);
-            try (Watch unused = keys.watch("short", event -> putAndDeleted.countDown())) {
+            try (Watch _ = keys.watch("short", event -> putAndDeleted.countDown())) {
                 keys.put("short", "", Duration.ofMillis(1));
                 putAndDeleted.await();
             }

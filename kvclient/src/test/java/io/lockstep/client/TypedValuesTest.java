@@ -78,7 +78,7 @@ final class TypedValuesTest extends WithCompetingClients {
                 Codec.ofText(String::valueOf, text -> Map.of("one", 1L).get(text));
         keys.put("slip/text", "\uFFFD");
         Txn base = Txn.when(Compare.missing("other"));
-        Txn unused = base.then(Op.put("slip", "v"));
+        Txn _ = base.then(Op.put("slip", "v"));
         List<ThrowingCallable> slips = List.of(
                 () -> keys.commit(base),
                 () -> keys.get("slip"),

@@ -29,7 +29,7 @@ final class WatchAtAStandbyTest {
                         .join();
             }
             CompletableFuture<String> seen = new CompletableFuture<>();
-            try (Watch unused = client.keys().watch("k", event -> seen.complete(event.value()))) {
+            try (Watch _ = client.keys().watch("k", event -> seen.complete(event.value()))) {
                 client.keys().put("k", "v");
 
                 assertThat(seen).succeedsWithin(TIMEOUT).isEqualTo("v");

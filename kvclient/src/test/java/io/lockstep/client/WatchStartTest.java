@@ -71,7 +71,7 @@ final class WatchStartTest {
 
     @Test
     void watch_thatHasReturned_seesTheNextPut() throws InterruptedException {
-        try (Watch unused = keys.watch("next/", this::hear)) {
+        try (Watch _ = keys.watch("next/", this::hear)) {
             keys.put("next/a", "first");
 
             assertThat(heard.take()).isEqualTo("first");

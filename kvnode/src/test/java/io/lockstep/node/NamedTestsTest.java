@@ -44,7 +44,7 @@ class NamedTestsTest {
 
     private static List<String> problems(String cell, Map<String, String> tests) {
         if (cell.equals("the same")) {
-            return List.of();
+            return new ArrayList<>();
         }
         List<String> problems = new ArrayList<>();
         String source = null;

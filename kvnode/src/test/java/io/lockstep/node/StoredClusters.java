@@ -245,7 +245,7 @@ final class StoredClusters {
 
     /** Sends a put to a partitioned leader, and waits until its log has it. */
     private static void appendUncommitted(KvNode leader, Path data, String key) throws IOException {
-        var unused = KVGrpc.newFutureStub(leader.channel())
+        var _ = KVGrpc.newFutureStub(leader.channel())
                 .put(PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
                         .setValue(ByteString.copyFromUtf8("1"))

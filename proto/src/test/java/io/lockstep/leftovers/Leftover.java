@@ -29,7 +29,7 @@ sealed interface Leftover {
         private static final Pattern SHARED = Pattern.compile(String.join(
                 "|",
                 "ForkJoinPool.*|CompletableFutureDelayScheduler|process reaper.*|Attach Listener|Keep-Alive-.*",
-                "HttpClient-.*", // JDK 17 can't close one
+                "HttpClient-.*", // Java ends them once their client is unreachable
                 "Append-Entries-Thread-Send\\d+|JRaft-(Rpc-Closure|Internal-Closure|Group-Default)-Executor-\\d+",
                 "surefire-.*|junit-jupiter-timeout-watcher|JFR .*|JNA Cleaner|FailsafeDelayScheduler|UrlChecker-.*",
                 "test-clients-.*", // TestLoops

@@ -38,7 +38,7 @@ final class ProcessFinder {
                         .ifPresentOrElse(started::add, () -> foreignPids.add(pid));
             }
         }
-        return started;
+        return List.copyOf(started);
     }
 
     private static boolean isBelowThisJvm(ProcessHandle process) {

@@ -22,8 +22,8 @@ final class BrowserLauncher {
     static boolean open(String link, Console console) throws InterruptedException {
         Optional<String> program = console.environment("BROWSER")
                 .or(() -> Optional.of("open")
-                        .filter(unused -> System.getProperty("os.name").startsWith("Mac")))
-                .or(() -> console.environment("DISPLAY", "WAYLAND_DISPLAY").map(unused -> "xdg-open"));
+                        .filter(_ -> System.getProperty("os.name").startsWith("Mac")))
+                .or(() -> console.environment("DISPLAY", "WAYLAND_DISPLAY").map(_ -> "xdg-open"));
         if (program.isEmpty()) {
             return false;
         }

@@ -109,7 +109,7 @@ final class ConsoleCommand implements Callable<Integer> {
      */
     private void checkLogIn() {
         try (KvClient client = connection.open(console, false);
-                ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the cluster")) {
+                ProgressIndicator _ = ProgressIndicator.of(console, "waiting for the cluster")) {
             InterruptibleWait.await(client.cluster().members(Consistency.stale()));
         } catch (ClientException failed) {
             String why = ErrorExplainer.failure(failed, connection.user != null);

@@ -73,7 +73,7 @@ final class TourCommand implements Callable<Integer> {
     }
 
     private void start(TourClusters clusters) {
-        try (ProgressIndicator unused = ProgressIndicator.of(console, "starting two sites")) {
+        try (ProgressIndicator _ = ProgressIndicator.of(console, "starting two sites")) {
             clusters.start();
         } catch (ClusterStartException | ClientException failed) {
             throw new CommandFailed("the tour's clusters did not start: " + failed.getMessage());

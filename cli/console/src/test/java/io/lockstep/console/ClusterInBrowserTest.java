@@ -81,7 +81,7 @@ final class ClusterInBrowserTest {
                     .type("Value", "mine");
             first.leave();
 
-            try (KvNode unused = start.apply("second")) {
+            try (KvNode _ = start.apply("second")) {
                 kv("put greeting unseen --command-timeout 30s --endpoints " + url);
 
                 page.sees("another cluster has taken over", "your unsaved text")

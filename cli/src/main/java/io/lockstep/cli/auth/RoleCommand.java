@@ -22,7 +22,7 @@ final class RoleCommand {
     private RoleCommand() {}
 
     /** A command that creates or deletes a role. */
-    private abstract static class AddOrDelete extends ClientCommand {
+    abstract static class AddOrDelete extends ClientCommand {
         @Parameters(index = "0", paramLabel = "ROLE")
         String role = "";
 

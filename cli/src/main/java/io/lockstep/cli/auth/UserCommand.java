@@ -22,7 +22,7 @@ final class UserCommand {
     private UserCommand() {}
 
     /** The option that chooses how a new password is read. */
-    private static final class Asking {
+    static final class Asking {
         @Option(
                 names = "--interactive",
                 arity = "0..1",
@@ -193,7 +193,7 @@ final class UserCommand {
     }
 
     /** A command that grants or revokes one role of a user. */
-    private abstract static class GrantOrRevoke extends ClientCommand {
+    abstract static class GrantOrRevoke extends ClientCommand {
         @Parameters(index = "0", paramLabel = "NAME")
         String user = "";
 

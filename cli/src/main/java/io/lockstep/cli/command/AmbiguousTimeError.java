@@ -53,7 +53,7 @@ record AmbiguousTimeError(KvClient client, TimeOrRevision point, boolean namesNe
                             first,
                             last,
                             change -> changes.computeIfAbsent(change.revision(), revision -> inWords(change)));
-            return changes;
+            return Map.copyOf(changes);
         } catch (ClientException unreadable) {
             return Map.of();
         }

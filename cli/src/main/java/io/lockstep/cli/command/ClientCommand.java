@@ -51,7 +51,7 @@ public abstract class ClientCommand implements Callable<Integer> {
         OutputBuffer out = console.buffer();
         // A closed pipe ends a command silently, so it must not hide another failure.
         boolean hasFailed = true;
-        try (ProgressIndicator unused = progress()) {
+        try (ProgressIndicator _ = progress()) {
             int exitCode = run(client, out);
             hasFailed = exitCode != CommandFailed.DONE && TerminalDetector.isPiped(console);
             return exitCode;

@@ -15,7 +15,7 @@ public final class ConfirmationPrompt {
         }
         console.err().print(question + " [y/N] ");
         console.err().flush();
-        try (ProgressIndicator unused = ProgressIndicator.paused(console)) {
+        try (ProgressIndicator _ = ProgressIndicator.paused(console)) {
             String answer = console.lines().next("").orElse("").strip().toLowerCase(Locale.ROOT);
             return answer.equals("y") || answer.equals("yes");
         } catch (IOException unreadable) {

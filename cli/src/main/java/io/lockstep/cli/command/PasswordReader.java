@@ -47,7 +47,7 @@ public final class PasswordReader {
 
     private static Optional<Prompter> prompter(Console console) {
         return terminal(console).map(terminal -> prompt -> {
-            try (ProgressIndicator unused = ProgressIndicator.paused(console)) {
+            try (ProgressIndicator _ = ProgressIndicator.paused(console)) {
                 return terminal.ask(prompt);
             }
         });
@@ -89,7 +89,7 @@ public final class PasswordReader {
     /** Reads only one line, since the next line may hold another password. */
     private static String line(Console console) {
         console.prompt("Type the password, which will be visible:");
-        try (ProgressIndicator unused = ProgressIndicator.paused(console)) {
+        try (ProgressIndicator _ = ProgressIndicator.paused(console)) {
             String password = console.lines()
                     .next("")
                     .map(RawArgumentBytes::text)

@@ -82,7 +82,7 @@ final class DelCommand extends ClientCommand {
 
     /** As etcdctl does, because the user may have meant two keys. A script has nobody who could interrupt it. */
     private void warnAndWait(String rangeEnd) {
-        try (ProgressIndicator unused = ProgressIndicator.paused(console())) {
+        try (ProgressIndicator _ = ProgressIndicator.paused(console())) {
             console()
                     .note("kv: two keys are a range: all keys from " + RawArgumentBytes.quoted(key) + " up to "
                             + RawArgumentBytes.quoted(rangeEnd)

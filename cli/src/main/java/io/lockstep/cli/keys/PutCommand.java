@@ -139,7 +139,7 @@ final class PutCommand extends ClientCommand {
 
     private ByteString fromInput() {
         console().prompt("Type the value, and end it with Ctrl-D:");
-        try (ProgressIndicator unused = ProgressIndicator.paused(console())) {
+        try (ProgressIndicator _ = ProgressIndicator.paused(console())) {
             // ByteString.readFrom reads again after the end of input, and so would need a second Ctrl-D.
             ByteString read = ByteString.copyFrom(console().in().readNBytes(MAX_VALUE_BYTES + 1));
             if (read.size() > MAX_VALUE_BYTES) {

@@ -52,7 +52,7 @@ final class TxnCommand extends ClientCommand {
     @Override
     public int run(KvClient client, OutputBuffer out) {
         TxnRequest request;
-        try (ProgressIndicator unused = ProgressIndicator.paused(console())) {
+        try (ProgressIndicator _ = ProgressIndicator.paused(console())) {
             request = new TxnParser(console(), interactive).read();
         } catch (IOException unreadable) {
             throw new UncheckedIOException("cannot read the transaction from standard input", unreadable);

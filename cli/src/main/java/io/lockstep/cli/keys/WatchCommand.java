@@ -129,7 +129,7 @@ public final class WatchCommand extends ClientCommand {
                 .build();
         CompletableFuture<String> ended = new CompletableFuture<>();
         try (Watch watch = client.raw().watch(request, new Printing(ended));
-                Registration unused = client.onConnectionChange(this::noteOutage)) {
+                Registration _ = client.onConnectionChange(this::noteOutage)) {
             throw new CommandFailed("watch was canceled (" + InterruptibleWait.await(ended) + ")");
         } catch (DefiniteFailure notStarted) {
             if (notStarted.code() != Status.Code.FAILED_PRECONDITION) {

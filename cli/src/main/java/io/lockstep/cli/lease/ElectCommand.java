@@ -93,7 +93,7 @@ final class ElectCommand extends ClientCommand {
     }
 
     private Leadership win(KvClient client, String proposal, Lease lease) {
-        try (ProgressIndicator unused = ProgressIndicator.of(console(), "waiting to be elected")) {
+        try (ProgressIndicator _ = ProgressIndicator.of(console(), "waiting to be elected")) {
             return client.keys()
                     .campaign(RawArgumentBytes.text(name), RawArgumentBytes.text(proposal), lease, LockCommand.FOREVER);
         }

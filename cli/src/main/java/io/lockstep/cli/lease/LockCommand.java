@@ -152,7 +152,7 @@ final class LockCommand extends ClientCommand {
     }
 
     private Lock acquire(KvClient client, Lease lease) {
-        try (ProgressIndicator unused = ProgressIndicator.of(console(), "waiting for the lock")) {
+        try (ProgressIndicator _ = ProgressIndicator.of(console(), "waiting for the lock")) {
             return client.keys().lock(RawArgumentBytes.text(name), lease, FOREVER);
         }
     }

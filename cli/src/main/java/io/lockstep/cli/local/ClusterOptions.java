@@ -78,7 +78,7 @@ final class ClusterOptions {
         boolean mayElect = !local.majority(local.faults().read()).isEmpty();
         OptionalInt leader;
         try (ReadinessCheck readiness = readiness(local, console);
-                ProgressIndicator unused = ProgressIndicator.of(console, "waiting for a leader")) {
+                ProgressIndicator _ = ProgressIndicator.of(console, "waiting for a leader")) {
             leader = readiness.awaitLeader(mayElect ? ELECTION_TIMEOUT : Duration.ZERO);
         }
         return local.node(Integer.toString(leader.orElseThrow(

@@ -74,7 +74,7 @@ final class CutCommand implements Callable<Integer> {
             }
             LinkFaults before = local.faults().read();
             LinkFaults after = add(named, before, local.site());
-            try (ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
+            try (ProgressIndicator _ = ProgressIndicator.of(console, "waiting for the nodes")) {
                 links.catchUp(before);
                 links.change(after);
             }

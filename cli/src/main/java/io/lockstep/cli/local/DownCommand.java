@@ -86,7 +86,7 @@ final class DownCommand implements Callable<Integer> {
 
     private int stop(LocalSite site) throws IOException {
         try (LocalCluster local = LocalCluster.open(site, console);
-                ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes to stop")) {
+                ProgressIndicator _ = ProgressIndicator.of(console, "waiting for the nodes to stop")) {
             int stopped = local.stop();
             local.unarchived()
                     .ifPresent(line -> console.note(wipe ? LocalCluster.UNARCHIVED + ", which --wipe removes" : line));

@@ -52,7 +52,7 @@ final class HealCommand implements Callable<Integer> {
             return "nothing to heal: no link between the nodes is cut or slow";
         }
         try (LinkFaultController links = new LinkFaultController(local, LinkFaultController.CHANGE_TIMEOUT, console);
-                ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
+                ProgressIndicator _ = ProgressIndicator.of(console, "waiting for the nodes")) {
             links.change(LinkFaults.none(local.file().size()));
         }
         return "healed: the nodes reach each other again";

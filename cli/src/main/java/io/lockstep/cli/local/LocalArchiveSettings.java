@@ -49,7 +49,7 @@ public record LocalArchiveSettings(String url, String keyFile) {
         }
         return new LocalArchiveSettings(
                 wanted,
-                key.or(() -> console.environment(KEY_VARIABLE).filter(unused -> urlArgument != null))
+                key.or(() -> console.environment(KEY_VARIABLE).filter(_ -> urlArgument != null))
                         .map(path -> absolute(path, console))
                         .orElse(keyFile));
     }

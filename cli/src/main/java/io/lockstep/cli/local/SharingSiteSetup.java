@@ -50,7 +50,7 @@ final class SharingSiteSetup {
         LocalSite first = site.withName(LocalSite.FIRST);
         try (KvClient here = StandbySiteSetup.client(site, console);
                 KvClient there = StandbySiteSetup.client(first, console);
-                ProgressIndicator unused = ProgressIndicator.of(console, "connecting the sites")) {
+                ProgressIndicator _ = ProgressIndicator.of(console, "connecting the sites")) {
             ShareOptions options = PrefixSharingSetup.defaultName(here, Optional.of(site.name()))
                     .map(asked::withName)
                     .orElse(asked);

@@ -58,7 +58,7 @@ final class StartCommand implements Callable<Integer> {
                 return CommandFailed.DONE;
             }
             try (LinkFaultController links = new LinkFaultController(local, timeout, console);
-                    ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
+                    ProgressIndicator _ = ProgressIndicator.of(console, "waiting for the nodes")) {
                 links.awaitStarted(started, faults);
             }
         }

@@ -53,7 +53,7 @@ final class StatusCommand implements Callable<Integer> {
         try (LocalCluster local = LocalCluster.openReadOnly(site, console)) {
             List<Optional<StatusResponse>> statuses;
             try (ReadinessCheck readiness = ClusterOptions.readiness(local, console);
-                    ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
+                    ProgressIndicator _ = ProgressIndicator.of(console, "waiting for the nodes")) {
                 statuses = readiness.statuses();
             }
             LinkFaults faults = local.faults().read();

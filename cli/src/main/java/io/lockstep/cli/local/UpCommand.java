@@ -134,7 +134,7 @@ final class UpCommand implements Callable<Integer> {
             }
             try (ReadinessCheck readiness = ClusterOptions.readiness(local, console);
                     LinkFaultController links = new LinkFaultController(local, timeout, console);
-                    ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
+                    ProgressIndicator _ = ProgressIndicator.of(console, "waiting for the nodes")) {
                 links.awaitStarted(started.isEmpty() ? local.nodes() : started, faults);
             }
             console.printLine("");
@@ -178,7 +178,7 @@ final class UpCommand implements Callable<Integer> {
         ArchiveUploadWaiter.Outcome outcome;
         String problem;
         try (ReadinessCheck readiness = ClusterOptions.readiness(local, console);
-                ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the archive")) {
+                ProgressIndicator _ = ProgressIndicator.of(console, "waiting for the archive")) {
             ArchiveUploadWaiter upload = new ArchiveUploadWaiter(local, readiness);
             outcome = upload.await(faults.isEmpty() ? timeout : Duration.ZERO);
             problem = upload.problem(outcome);
@@ -218,7 +218,7 @@ final class UpCommand implements Callable<Integer> {
         } else if (sharingSetup.hasMarkerFile()) {
             sharingSetup.describe();
         } else {
-            try (ProgressIndicator unused = ProgressIndicator.of(console, "copying the keys")) {
+            try (ProgressIndicator _ = ProgressIndicator.of(console, "copying the keys")) {
                 new StandbySiteSetup(site, console).follow(timeout);
             }
         }

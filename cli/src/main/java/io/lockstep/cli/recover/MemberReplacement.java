@@ -126,7 +126,7 @@ record MemberReplacement(RecoverCommand command, KvClient client, RunningCluster
     private void carryOut(MemberReplacementPlan plan, RejoinMarkerFile marker, LocalMemberDirectory memberDirectory)
             throws IOException {
         Optional<LocalSite> local =
-                command.localSite().filter(unused -> command.settings().isEmpty());
+                command.localSite().filter(_ -> command.settings().isEmpty());
         boolean isNew = Files.notExists(memberDirectory.directory());
         Runnable removal = () -> plan.removed()
                 .forEach(member -> await(

@@ -46,7 +46,7 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
 
     void recover() {
         List<Path> sources = command.sources.stream().map(command::path).toList();
-        try (ProgressIndicator unused = ProgressIndicator.of(console, "reading and writing the data")) {
+        try (ProgressIndicator _ = ProgressIndicator.of(console, "reading and writing the data")) {
             List<LocalMemberDirectory> memberDirectories = memberDirectories(sources);
             List<Path> files =
                     sources.stream().filter(path -> !Files.isDirectory(path)).toList();
@@ -187,7 +187,7 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
 
     @Override
     public void print(String line) {
-        try (ProgressIndicator unused = ProgressIndicator.paused(console)) {
+        try (ProgressIndicator _ = ProgressIndicator.paused(console)) {
             if (command.report == null) {
                 console.printLine(ControlCharEscaper.line(line));
             } else {

@@ -143,7 +143,7 @@ abstract class PeerLinkCommand extends MutatingShareCommand {
         String finish(KvClient client, String names) {
             long healedNanos = System.nanoTime();
             List<SharedPrefix> healed = SharedPrefixStatusReader.all(client);
-            try (ProgressIndicator unused = ProgressIndicator.of(console(), "exchanging the writes")) {
+            try (ProgressIndicator _ = ProgressIndicator.of(console(), "exchanging the writes")) {
                 if (!SharedPrefixStatusReader.await(
                         timeout, () -> lagging(client, healed, healedNanos).isEmpty())) {
                     lagging(client, healed, healedNanos).ifPresent(peer -> {

@@ -203,7 +203,7 @@ final class ShareCommand extends MutatingShareCommand {
         }
         String where = String.join(",", LocalSite.endpointsOf(RawArgumentBytes.text(with), console()));
         try (KvClient there = other.open(where, connection, console());
-                ProgressIndicator unused = ProgressIndicator.of(console(), "connecting the sites")) {
+                ProgressIndicator _ = ProgressIndicator.of(console(), "connecting the sites")) {
             ReplacedKeysBackup replaced = new ReplacedKeysBackup(
                     client, RawArgumentBytes.of(prefix), Path.of(RawArgumentBytes.text(saveIn)), console());
             ShareOptions options = options().withSaver(replaced);

@@ -220,7 +220,7 @@ final class UndoCommand extends ClientCommand {
 
     /** @param present the newest keys; null if those are the second of each pair */
     private void show(KeyMergeJoin pairs, @Nullable KeyCursor present, SpooledUndoWrites writes) throws IOException {
-        try (ProgressIndicator unused = ProgressIndicator.of(console(), "comparing the revisions")) {
+        try (ProgressIndicator _ = ProgressIndicator.of(console(), "comparing the revisions")) {
             for (Optional<SiteComparisonResult.Pair> next = pairs.next(); next.isPresent(); next = pairs.next()) {
                 KeyValue old = next.get().here();
                 KeyValue left = next.get().there();

@@ -99,7 +99,7 @@ class ProgressIndicatorTest {
             }
         };
 
-        try (ProgressIndicator unused = ProgressIndicator.of(console(new StatusLine(terminal)), "working")) {
+        try (ProgressIndicator _ = ProgressIndicator.of(console(new StatusLine(terminal)), "working")) {
             assertThat(drawn.await(2, TimeUnit.MINUTES)).isTrue();
         }
 

@@ -1,7 +1,7 @@
 package io.lockstep.harness.process;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs a task at a fixed rate. The schedule never shifts: after a delay, the ticks that are overdue run at once. A task
@@ -38,13 +38,8 @@ public final class Pacer implements AutoCloseable {
 
     /** Returns as soon as {@link System#nanoTime} has reached this value. */
     public static void sleepUntil(long dueNanos) throws InterruptedException {
-        do {
-            // Java 17 rounds a sleep to milliseconds, which is too coarse here.
-            LockSupport.parkNanos(dueNanos - System.nanoTime());
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
-            }
-        } while (System.nanoTime() - dueNanos < 0);
+        // Unlike TimeUnit's sleep, this one notices an interrupt even if no time is left.
+        Thread.sleep(Duration.ofNanos(Math.max(0, dueNanos - System.nanoTime())));
     }
 
     private void paceUntilEnd(int perSecond, Tick tick) {

@@ -36,7 +36,7 @@ public final class RegisterChecker {
         int judged = 0;
         for (Operation operation : history) {
             Map<String, RegisterModel.Use> uses = usesOf(operation);
-            uses.forEach((key, use) -> byKey.computeIfAbsent(key, unused -> new ArrayList<>())
+            uses.forEach((key, use) -> byKey.computeIfAbsent(key, _ -> new ArrayList<>())
                     .add(new TimedCall<>(
                             use,
                             operation.invokedNanos(),

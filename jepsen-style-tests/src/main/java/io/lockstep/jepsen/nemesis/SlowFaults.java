@@ -66,7 +66,7 @@ final class SlowFaults {
                         .and(cluster.healNetwork());
             }
 
-            /** A leader that keeps sending the same entries gets enough time to exceed the bound on bytes. */
+            // A leader that keeps sending the same entries gets enough time to exceed the bound on bytes.
             @Override
             public ProblemList sustain(long millis) {
                 Wait.millis(millis);

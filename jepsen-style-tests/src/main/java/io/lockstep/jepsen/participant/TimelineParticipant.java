@@ -154,7 +154,7 @@ public final class TimelineParticipant implements Participant {
 
         /** The watch lasts until it fails, or its client is closed. */
         void start(Keyspace keys) {
-            var unused = keys.watch(
+            var _ = keys.watch(
                     WatchOptions.key(KEY),
                     event -> {
                         long id = Long.parseLong(event.value());

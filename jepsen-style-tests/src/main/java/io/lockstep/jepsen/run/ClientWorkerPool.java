@@ -71,7 +71,7 @@ final class ClientWorkerPool implements AutoCloseable {
                             ? new KvClientAdapter(host, Cluster.CLIENT_PORT, token, keepsToken)
                             : new JetcdAdapter(host, Cluster.CLIENT_PORT, token, keepsToken)));
         }
-        return targets;
+        return List.copyOf(targets);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.jepsen.workload.WorkloadCatalog;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ final class ConsistencyTradeoffTable {
         for (Operation call : runResult.history()) {
             if (call.node() <= options.nodes()) {
                 kindOf(call.action())
-                        .ifPresent(kind -> calls.computeIfAbsent(kind, unused -> new ArrayList<>())
+                        .ifPresent(kind -> calls.computeIfAbsent(kind, _ -> new ArrayList<>())
                                 .add(call));
             }
         }
@@ -108,7 +109,7 @@ final class ConsistencyTradeoffTable {
         Map<String, List<List<String>>> sides = new LinkedHashMap<>();
         sides.put("Majority side", rows(call -> isOnSide(call, false)));
         sides.put("Cut-off side", rows(call -> isOnSide(call, true)));
-        return sides;
+        return Collections.unmodifiableMap(sides);
     }
 
     /** Returns the row of headings above a side's rows. */

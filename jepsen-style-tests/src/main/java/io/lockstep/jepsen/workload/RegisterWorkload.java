@@ -105,16 +105,15 @@ public final class RegisterWorkload implements Workload {
         }
 
         private void learn(Operation operation) {
-            if (operation.action() instanceof Action.Write write) {
-                lastSeen = write.value();
-            } else if (operation.action() instanceof Action.Delete) {
-                lastSeen = null;
-            } else if (operation.action() instanceof Action.CompareAndSet swap && operation.changedStore()) {
-                lastSeen = swap.value();
-            } else {
-                var versions = operation.known().versions();
-                lastSeen = versions.isEmpty() ? null : versions.get(0).value();
-            }
+            lastSeen = switch (operation.action()) {
+                case Action.Write write -> write.value();
+                case Action.Delete _ -> null;
+                case Action.CompareAndSet swap when operation.changedStore() -> swap.value();
+                default -> {
+                    var versions = operation.known().versions();
+                    yield versions.isEmpty() ? null : versions.getFirst().value();
+                }
+            };
         }
 
         synchronized List<String> keys() {

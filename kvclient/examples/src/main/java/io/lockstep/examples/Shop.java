@@ -166,7 +166,7 @@ public final class Shop {
             int at = ThreadLocalRandom.current().nextInt(wanted.size());
             try {
                 if (!buy(wanted.get(at), region)) {
-                    wanted.remove(at);
+                    wanted.remove(/* index */ at);
                 }
             } catch (DefiniteFailure nothingHappened) {
                 failed.increment();

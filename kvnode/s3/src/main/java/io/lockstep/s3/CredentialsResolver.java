@@ -44,7 +44,7 @@ record CredentialsResolver(AwsSettings settings, S3Connection connection) {
     private Optional<AwsCredentialsProvider> ofVariables() {
         Function<String, Optional<String>> source =
                 System.getProperty("aws.accessKeyId") == null ? settings::variable : settings::setting;
-        return source.apply("AWS_ACCESS_KEY_ID").map(unused -> () -> keys(source, "the environment"));
+        return source.apply("AWS_ACCESS_KEY_ID").map(_ -> () -> keys(source, "the environment"));
     }
 
     /** Reads them for each call, since a program may renew them. */
@@ -81,7 +81,7 @@ record CredentialsResolver(AwsSettings settings, S3Connection connection) {
                         ProcessCredentialsProvider.builder().command(command).build(),
                         outputMayBeSecret -> "the credential_process of " + nameOf(profile)
                                 + " gives no credentials: run it to see why"))
-                .or(() -> current.apply("AWS_ACCESS_KEY_ID").map(unused -> () -> keys(current, nameOf(profile))));
+                .or(() -> current.apply("AWS_ACCESS_KEY_ID").map(_ -> () -> keys(current, nameOf(profile))));
     }
 
     private AwsCredentialsProvider ofRole(String role, Profile profile, int depth) {
@@ -104,7 +104,7 @@ record CredentialsResolver(AwsSettings settings, S3Connection connection) {
 
     private AwsCredentialsProvider sourceOf(Profile profile, int depth) {
         return profile.property("source_profile")
-                .filter(unused -> depth < MAX_CHAINED_ROLES)
+                .filter(_ -> depth < MAX_CHAINED_ROLES)
                 .map(settings::profile)
                 .flatMap(source -> source.name().equals(profile.name()) ? ownOf(source) : ofProfile(source, depth + 1))
                 .or(() -> profile.property("credential_source")

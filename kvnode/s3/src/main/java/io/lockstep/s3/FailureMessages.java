@@ -62,7 +62,7 @@ record FailureMessages(S3Url url, Optional<URI> endpoint, ProxyRoutePlanner rout
     private Optional<String> ofProxy(AwsServiceException refused) {
         return routePlanner
                 .last()
-                .filter(unused -> code(refused).startsWith("status "))
+                .filter(_ -> code(refused).startsWith("status "))
                 .map(proxy -> "the proxy " + proxy + " answers with " + code(refused)
                         + (refused.statusCode() == 407
                                 ? ": give its user and password, as in http://USER:PASSWORD@HOST:PORT"

@@ -41,7 +41,7 @@ final class ProxyRoutePlanner extends SystemDefaultRoutePlanner {
     @Override
     protected @Nullable HttpHost determineProxy(HttpHost target, HttpContext context) throws HttpException {
         String name = target.getSchemeName() + "_proxy";
-        Optional<String> url = variable(name).filter(unused -> !isExempt(target));
+        Optional<String> url = variable(name).filter(_ -> !isExempt(target));
         HttpHost proxy = url.isPresent() ? parse(name, url.get()) : ofJvm(target, context);
         last = proxy;
         return proxy;

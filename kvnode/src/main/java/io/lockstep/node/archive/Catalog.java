@@ -51,7 +51,7 @@ public final class Catalog {
             return;
         }
         List<SegmentSeries> own =
-                series.computeIfAbsent(new Writer(name.run().chain(), name.run().id()), unused -> new ArrayList<>());
+                series.computeIfAbsent(new Writer(name.run().chain(), name.run().id()), _ -> new ArrayList<>());
         if (own.isEmpty() || !name.continues(own.get(own.size() - 1).last())) {
             own.add(new SegmentSeries(name));
         }

@@ -95,7 +95,7 @@ public final class RetentionRound {
         for (LeaderRun run : lister.runs(chain)) {
             if (run.chain().equals(leader.run().chain()) || leader.timelines().contains(run.timeline())) {
                 steps.push(() -> ChainTipFinder.head(lister, run)
-                        .ifPresent(head -> chains.computeIfAbsent(run.chain(), unused -> new ArrayList<>())
+                        .ifPresent(head -> chains.computeIfAbsent(run.chain(), _ -> new ArrayList<>())
                                 .add(head)));
             }
         }

@@ -23,11 +23,11 @@ final class EtcdValueAdapter {
             return Optional.empty();
         }
         if (setting.equals(Settings.AUTH_TOKEN)) {
-            return Optional.of(TokenSettings.NONE).filter(unused -> text.isEmpty());
+            return Optional.of(TokenSettings.NONE).filter(_ -> text.isEmpty());
         }
         Optional<String> standard = Optional.ofNullable(setting.standardText());
         if (text.isBlank()) {
-            return standard.filter(unused -> Settings.has(setting.name(), EtcdValueQuirk.OPTIONAL));
+            return standard.filter(_ -> Settings.has(setting.name(), EtcdValueQuirk.OPTIONAL));
         }
         if (setting.equals(Settings.LOG_LEVEL)) {
             return Optional.of(text.toLowerCase(Locale.ROOT)
@@ -36,7 +36,7 @@ final class EtcdValueAdapter {
                     .filter(level -> accepts(setting, level));
         }
         if (setting.equals(Settings.BCRYPT_COST)) {
-            return standard.filter(unused -> text.matches("\\d+")); // as etcd does: the highest cost takes days
+            return standard.filter(_ -> text.matches("\\d+")); // as etcd does: the highest cost takes days
         }
         if (!Settings.has(setting.name(), EtcdValueQuirk.BOUNDED)) {
             return Optional.empty();

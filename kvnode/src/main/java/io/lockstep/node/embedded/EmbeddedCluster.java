@@ -146,7 +146,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             throw new IllegalStateException("the cluster is closed, so it has no link \"" + name + "\"");
         }
         LogFilterInstaller.install();
-        return links.computeIfAbsent(name, unused -> new ClientLink(members));
+        return links.computeIfAbsent(name, _ -> new ClientLink(members));
     }
 
     /**

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class EmbeddedClusterBuilder {
     private static final int MAX_NODES = 5;
 
-    /** How often the start is tried, since another process may bind a free port before the node does. */
     /** How Netty's native transport and JRaft's registry report a port in use. The system's own text may be translated. */
     private static final Pattern PORT_TAKEN = Pattern.compile("bind\\(\\.\\.\\) failed|already used in this process");
 
+    /** How often the start is tried, since another process may bind a free port before the node does. */
     private static final int TRIES = 3;
 
     private final int nodes;

@@ -24,20 +24,18 @@ final class LeaseCalls {
     }
 
     static CompletableFuture<Answer> ask(LeaseGrpc.LeaseStub leases, Message request) {
-        if (request instanceof LeaseGrantRequest grant) {
-            return Connection.answer(grant, leases::leaseGrant);
-        } else if (request instanceof LeaseRevokeRequest revoke) {
-            return Connection.answer(revoke, leases::leaseRevoke);
-        } else if (request instanceof LeaseTimeToLiveRequest timeToLive) {
-            return Connection.answer(timeToLive, leases::leaseTimeToLive);
-        } else if (request instanceof LeaseLeasesRequest list) {
-            return Connection.answer(list, leases::leaseLeases);
-        }
-        return Connection.<LeaseKeepAliveRequest, LeaseKeepAliveResponse>answer(
-                (LeaseKeepAliveRequest) request, (keepAlive, observer) -> {
-                    StreamObserver<LeaseKeepAliveRequest> stream = leases.leaseKeepAlive(observer);
-                    stream.onNext(keepAlive);
-                    stream.onCompleted();
-                });
+        return switch (request) {
+            case LeaseGrantRequest grant -> Connection.answer(grant, leases::leaseGrant);
+            case LeaseRevokeRequest revoke -> Connection.answer(revoke, leases::leaseRevoke);
+            case LeaseTimeToLiveRequest timeToLive -> Connection.answer(timeToLive, leases::leaseTimeToLive);
+            case LeaseLeasesRequest list -> Connection.answer(list, leases::leaseLeases);
+            default ->
+                Connection.<LeaseKeepAliveRequest, LeaseKeepAliveResponse>answer(
+                        (LeaseKeepAliveRequest) request, (keepAlive, observer) -> {
+                            StreamObserver<LeaseKeepAliveRequest> stream = leases.leaseKeepAlive(observer);
+                            stream.onNext(keepAlive);
+                            stream.onCompleted();
+                        });
+        };
     }
 }

@@ -27,24 +27,19 @@ final class MaintenanceCalls {
     static Optional<CompletableFuture<Answer>> ask(Channel channel, Message request, long deadlineSeconds) {
         MaintenanceGrpc.MaintenanceStub maintenance =
                 MaintenanceGrpc.newStub(channel).withDeadlineAfter(deadlineSeconds, TimeUnit.SECONDS);
-        if (request instanceof AlarmRequest alarm) {
-            return Optional.of(Connection.answer(alarm, maintenance::alarm));
-        } else if (request instanceof StatusRequest status) {
-            return Optional.of(Connection.answer(status, maintenance::status));
-        } else if (request instanceof HashRequest hash) {
-            return Optional.of(Connection.answer(hash, maintenance::hash));
-        } else if (request instanceof DefragmentRequest defragment) {
-            return Optional.of(Connection.answer(defragment, maintenance::defragment));
-        } else if (request instanceof MoveLeaderRequest move) {
-            return Optional.of(Connection.answer(move, maintenance::moveLeader));
-        } else if (request instanceof DowngradeRequest downgrade) {
-            return Optional.of(Connection.answer(downgrade, maintenance::downgrade));
-        } else if (request instanceof MemberListRequest list) {
-            return Optional.of(Connection.answer(
-                    list,
-                    ClusterGrpc.newStub(channel).withDeadlineAfter(deadlineSeconds, TimeUnit.SECONDS)::memberList));
-        }
-        return Optional.empty();
+        return switch (request) {
+            case AlarmRequest alarm -> Optional.of(Connection.answer(alarm, maintenance::alarm));
+            case StatusRequest status -> Optional.of(Connection.answer(status, maintenance::status));
+            case HashRequest hash -> Optional.of(Connection.answer(hash, maintenance::hash));
+            case DefragmentRequest defragment -> Optional.of(Connection.answer(defragment, maintenance::defragment));
+            case MoveLeaderRequest move -> Optional.of(Connection.answer(move, maintenance::moveLeader));
+            case DowngradeRequest downgrade -> Optional.of(Connection.answer(downgrade, maintenance::downgrade));
+            case MemberListRequest list ->
+                Optional.of(Connection.answer(
+                        list,
+                        ClusterGrpc.newStub(channel).withDeadlineAfter(deadlineSeconds, TimeUnit.SECONDS)::memberList));
+            default -> Optional.empty();
+        };
     }
 
     /** Sizes, ids and addresses differ between any two servers: what is left of them is whether they fit together. */

@@ -120,7 +120,7 @@ class WatchDifferentialTest {
     }
 
     /** One history, a compaction within it, and a watch from there. */
-    private record Compacted(String name, List<Message> writes, List<Long> compactions, List<String> heard) {
+    record Compacted(String name, List<Message> writes, List<Long> compactions, List<String> heard) {
         @Override
         public String toString() {
             return name;

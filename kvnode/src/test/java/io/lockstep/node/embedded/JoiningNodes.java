@@ -50,7 +50,7 @@ final class JoiningNodes implements AutoCloseable {
 
     /** The peer address for a member of this name, which nobody has yet. */
     String newPeerUrl(String name) {
-        return peerUrls.computeIfAbsent(name, key -> "http://127.0.0.1:" + freePorts.remove(0));
+        return peerUrls.computeIfAbsent(name, key -> "http://127.0.0.1:" + freePorts.removeFirst());
     }
 
     Path directory(String name) {

@@ -107,7 +107,7 @@ public final class ClusterMonitor implements AutoCloseable {
                 .forEach(each -> each.getValue().close());
         probes.keySet().retainAll(wanted.keySet());
         wanted.forEach((endpoint, clients) ->
-                probes.computeIfAbsent(endpoint, unused -> new StatusPoller(endpoint, clients, schedule)));
+                probes.computeIfAbsent(endpoint, _ -> new StatusPoller(endpoint, clients, schedule)));
     }
 
     /** Returns the samples after the one with this number, oldest first. */

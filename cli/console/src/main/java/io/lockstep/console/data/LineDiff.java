@@ -56,7 +56,7 @@ final class LineDiff {
                     .toList();
         }
         add(shown, " ", old.subList(old.size() - tail, Math.min(old.size(), old.size() - tail + CONTEXT_LINES)));
-        return shown;
+        return List.copyOf(shown);
     }
 
     private static List<String> middle(List<String> lines, int head, int tail) {

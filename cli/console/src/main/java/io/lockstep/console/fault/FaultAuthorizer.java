@@ -49,7 +49,7 @@ public final class FaultAuthorizer {
         Long last = askedNanos.get(site);
         if (isRoot.getOrDefault(site, true)
                 && (last == null || System.nanoTime() - last >= REFRESH_INTERVAL.toNanos())) {
-            var unused = ask(site);
+            var _ = ask(site);
         }
     }
 

@@ -55,7 +55,7 @@ public final class AppendChecker {
     }
 
     private ListVersionOrder list(String name) {
-        return lists.computeIfAbsent(name, unused -> new ListVersionOrder(name, violations));
+        return lists.computeIfAbsent(name, _ -> new ListVersionOrder(name, violations));
     }
 
     private void noteAppends(Transaction transaction) {

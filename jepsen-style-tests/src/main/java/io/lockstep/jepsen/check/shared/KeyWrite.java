@@ -41,7 +41,7 @@ record KeyWrite(Operation operation, String key, @Nullable String value, List<St
                 writes.add(new KeyWrite(operation, key, null, previous));
             }
         }
-        return writes;
+        return List.copyOf(writes);
     }
 
     private static List<String> previous(Operation operation, String key) {

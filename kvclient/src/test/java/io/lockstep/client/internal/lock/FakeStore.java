@@ -100,7 +100,7 @@ final class FakeStore {
     }
 
     private RangeResponse range(RangeRequest request) {
-        Comparator<KeyValue> byAge = Comparator.comparing(KeyValue::getCreateRevision);
+        Comparator<KeyValue> byAge = Comparator.comparingLong(KeyValue::getCreateRevision);
         long newest = request.getMaxCreateRevision() == 0 ? Long.MAX_VALUE : request.getMaxCreateRevision();
         List<KeyValue> found = range(request.getKey(), request.getRangeEnd())
                 .filter(each -> each.getCreateRevision() <= newest)

@@ -169,7 +169,7 @@ final class BackupCheckpoints implements AutoCloseable {
             if (!ready.contains(this)) {
                 return;
             }
-            try (Closeable unused = () -> DurableFiles.delete(checkpoint)) {
+            try (Closeable _ = () -> DurableFiles.delete(checkpoint)) {
                 streamer.close();
             } finally {
                 ready.remove(this);

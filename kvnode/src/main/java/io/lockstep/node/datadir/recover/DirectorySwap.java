@@ -35,7 +35,7 @@ record DirectorySwap(Path directory) {
     /** Returns the folder with the member's data. It first completes a move that was interrupted, and fails if there are two stores. */
     Path data() throws IOException {
         if (Files.exists(unfinished())) {
-            try (DataDirectory unused = DataDirectory.open(directory)) {
+            try (DataDirectory _ = DataDirectory.open(directory)) {
                 return setAside(folderIn(unfinished()));
             }
         }
@@ -95,7 +95,7 @@ record DirectorySwap(Path directory) {
     Path replace(long fingerprint, String token, StateRestorer.Unpacker state, StateRestorer.Changes changes)
             throws IOException {
         Path data = data();
-        try (DataDirectory unused = DataDirectory.open(directory)) {
+        try (DataDirectory _ = DataDirectory.open(directory)) {
             try {
                 requireUnchanged(data, fingerprint);
                 return swap(data, token, state, changes);

@@ -29,7 +29,7 @@ public record ReplacedMemberDirectory(Path directory) {
     public Optional<Path> clear(RejoinMarkerFile marker, Runnable removal) throws IOException {
         DirectorySwap swap = new DirectorySwap(directory);
         swap.data();
-        try (DataDirectory unused = DataDirectory.open(directory)) {
+        try (DataDirectory _ = DataDirectory.open(directory)) {
             try {
                 marker.write(directory);
                 removal.run();

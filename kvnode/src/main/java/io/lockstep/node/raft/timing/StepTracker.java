@@ -21,9 +21,8 @@ public final class StepTracker {
     }
 
     /** Begins a step, and ends the one in progress, if any. */
-    @SuppressWarnings("deprecation") // Java 17 has no threadId()
     public void begin() {
-        threadId = Thread.currentThread().getId();
+        threadId = Thread.currentThread().threadId();
         stepCounter.setRelease((stepCounter.getPlain() + 1) | 1);
     }
 

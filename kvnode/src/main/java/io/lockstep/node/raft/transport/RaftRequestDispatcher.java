@@ -273,16 +273,17 @@ public final class RaftRequestDispatcher extends RaftService {
     /** Checks that the sender and receiver named in a JRaft message are the two ends of the stream. */
     private boolean isAuthentic(InboundStream stream, Message message) {
         String from = PeerIds.text(stream.from().address());
-        if (message instanceof RpcRequests.AppendEntriesRequest request) {
-            return isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
-        } else if (message instanceof RpcRequests.RequestVoteRequest request) {
-            return isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
-        } else if (message instanceof RpcRequests.InstallSnapshotRequest request) {
-            return isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
-        } else if (message instanceof RpcRequests.TimeoutNowRequest request) {
-            return isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
-        }
-        return true;
+        return switch (message) {
+            case RpcRequests.AppendEntriesRequest request ->
+                isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
+            case RpcRequests.RequestVoteRequest request ->
+                isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
+            case RpcRequests.InstallSnapshotRequest request ->
+                isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
+            case RpcRequests.TimeoutNowRequest request ->
+                isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
+            default -> true;
+        };
     }
 
     private boolean isBetween(String group, String sender, String receiver, String from) {

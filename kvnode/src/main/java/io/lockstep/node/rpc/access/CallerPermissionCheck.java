@@ -69,31 +69,26 @@ final class CallerPermissionCheck {
      * {@link Authorization}, or when they are applied.
      */
     private static void checkKeys(@Nullable Message request, RequestAuthorizer authorizer, ReadView view) {
-        if (request instanceof RangeRequest range) {
-            authorizer.range(range);
-        } else if (request instanceof TxnRequest txn) {
-            authorizer.txn(txn);
-        } else if (request instanceof LeaseTimeToLiveRequest lease) {
-            if (lease.getKeys()) {
-                authorizer.requireLeaseKeysReadable(lease.getID());
+        switch (request) {
+            case RangeRequest range -> authorizer.range(range);
+            case TxnRequest txn -> authorizer.txn(txn);
+            case LeaseTimeToLiveRequest lease -> {
+                if (lease.getKeys()) {
+                    authorizer.requireLeaseKeysReadable(lease.getID());
+                }
             }
-        } else if (request instanceof LeaseLeasesRequest) {
-            view.leases(table -> {
-                table.all().forEach(lease -> authorizer.requireLeaseKeysReadable(lease.id()));
-                return authorizer;
-            });
-        } else if (request instanceof PullRequest pull) {
-            requirePrefix(authorizer, pull.getPrefix());
-        } else if (request instanceof SharedRowsRequest) {
-            authorizer.requireRead(ByteString.copyFrom(new byte[1]), ByteString.copyFrom(new byte[1]));
-        } else if (request instanceof ResolveRequest resolve) {
-            authorizer.requireRead(resolve.getKey(), ByteString.EMPTY);
-        } else if (request instanceof ConflictsRequest conflicts) {
-            authorizer.requireRead(conflicts.getKey(), conflicts.getRangeEnd());
-        } else if (request instanceof NextConflictsRequest next) {
-            authorizer.requireRead(next.getKey(), next.getRangeEnd());
-        } else {
-            throw new KvException.Rejected(KvError.PERMISSION_DENIED);
+            case LeaseLeasesRequest _ ->
+                view.leases(table -> {
+                    table.all().forEach(lease -> authorizer.requireLeaseKeysReadable(lease.id()));
+                    return authorizer;
+                });
+            case PullRequest pull -> requirePrefix(authorizer, pull.getPrefix());
+            case SharedRowsRequest _ ->
+                authorizer.requireRead(ByteString.copyFrom(new byte[1]), ByteString.copyFrom(new byte[1]));
+            case ResolveRequest resolve -> authorizer.requireRead(resolve.getKey(), ByteString.EMPTY);
+            case ConflictsRequest conflicts -> authorizer.requireRead(conflicts.getKey(), conflicts.getRangeEnd());
+            case NextConflictsRequest next -> authorizer.requireRead(next.getKey(), next.getRangeEnd());
+            case null, default -> throw new KvException.Rejected(KvError.PERMISSION_DENIED);
         }
     }
 

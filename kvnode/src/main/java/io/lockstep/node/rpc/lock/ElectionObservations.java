@@ -68,7 +68,10 @@ final class ElectionObservations {
 
     private final class Observation {
         private final Known known;
+
+        @SuppressWarnings("UndefinedEquals") // Observers are compared by identity.
         private final Set<CompletableFuture<List<KeyLookup>>> observers = new LinkedHashSet<>();
+
         private final RpcCall call = RpcCall.beginStream();
 
         Observation(Known known) {

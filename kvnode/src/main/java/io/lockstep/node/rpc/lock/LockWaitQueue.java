@@ -254,7 +254,7 @@ public final class LockWaitQueue {
         Command byCluster =
                 Command.newBuilder().setUser(place.user()).setByCluster(true).build();
         return cleanups.run(place.key().size(), () -> txn(delete, byCluster.toBuilder(), step(caller)))
-                .thenCompose(unused -> CompletableFuture.failedFuture(why));
+                .thenCompose(_ -> CompletableFuture.failedFuture(why));
     }
 
     /** The result of reading one key: the header, and the key if it exists. */
@@ -352,10 +352,10 @@ public final class LockWaitQueue {
     private CompletableFuture<Void> awaitOlderKeys(Place place, RpcCall call) {
         ByteString prefix = prefix(place.name());
         LockQueueOrder order =
-                orders.compute(prefix, (unused, old) -> (old == null ? new LockQueueOrder(prefix) : old).addWaiter());
+                orders.compute(prefix, (_, old) -> (old == null ? new LockQueueOrder(prefix) : old).addWaiter());
         return awaitOlderKeys(place, order, call)
                 .whenComplete((first, failure) ->
-                        orders.computeIfPresent(prefix, (unused, same) -> same.removeWaiter() ? same : null));
+                        orders.computeIfPresent(prefix, (_, same) -> same.removeWaiter() ? same : null));
     }
 
     /** Waits for the deletion of an older key in the queue, again and again until there is none. */

@@ -127,26 +127,25 @@ public final class MembershipReconciler implements AutoCloseable {
     }
 
     private CompletableFuture<?> make(MembershipStep step) {
-        if (step instanceof MembershipStep.Report report) {
-            return cluster.report(report.step());
+        return switch (step) {
+            case MembershipStep.Nothing _ -> CompletableFuture.completedFuture(null);
+            case MembershipStep.Report report -> cluster.report(report.step());
+            case MembershipStep.HandOver handOver -> cluster.handOver(handOver.toMemberId());
+            case MembershipStep.Promote promote ->
+                cluster.change(MemberChange.REMOVE_LEARNER, promote.address())
+                        .thenCompose(done -> cluster.change(MemberChange.ADD_VOTER, promote.address()));
+            case MembershipStep.Change change -> change(change);
+        };
+    }
+
+    private CompletableFuture<?> change(MembershipStep.Change change) {
+        if (change.change() != MemberChange.ADD_LEARNER || !cluster.hasNothing(change.memberId())) {
+            return cluster.change(change.change(), change.address());
         }
-        if (step instanceof MembershipStep.HandOver handOver) {
-            return cluster.handOver(handOver.toMemberId());
-        }
-        if (step instanceof MembershipStep.Promote promote) {
-            return cluster.change(MemberChange.REMOVE_LEARNER, promote.address())
-                    .thenCompose(done -> cluster.change(MemberChange.ADD_VOTER, promote.address()));
-        }
-        if (step instanceof MembershipStep.Change change) {
-            if (change.change() != MemberChange.ADD_LEARNER || !cluster.hasNothing(change.memberId())) {
-                return cluster.change(change.change(), change.address());
-            }
-            // A new member can't start from the first log entry, so a snapshot must exist before the leader sends it
-            // anything.
-            offeredNanos.put(change.memberId(), System.nanoTime());
-            return cluster.offerSnapshot().thenCompose(done -> cluster.change(change.change(), change.address()));
-        }
-        return CompletableFuture.completedFuture(null);
+        // A new member can't start from the first log entry, so a snapshot must exist before the leader sends it
+        // anything.
+        offeredNanos.put(change.memberId(), System.nanoTime());
+        return cluster.offerSnapshot().thenCompose(done -> cluster.change(change.change(), change.address()));
     }
 
     /**

@@ -216,7 +216,7 @@ final class PendingCall extends Proposal {
         result.completeExceptionally(unsent ? new KvException.Failed(ifQueued) : new KvException.Unknown(ifSent));
     }
 
-    private sealed interface State {}
+    sealed interface State {}
 
     private enum Phase implements State {
         QUEUED,

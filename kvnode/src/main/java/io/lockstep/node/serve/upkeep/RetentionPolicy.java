@@ -16,16 +16,12 @@ import java.util.concurrent.TimeUnit;
 sealed interface RetentionPolicy {
     /** Returns the policy for this setting, or empty if history is compacted only when a client asks. */
     static Optional<RetentionPolicy> of(CompactionRule setting, RetentionAgeStore ageStore, long nowNanos) {
-        if (setting instanceof CompactionRule.Periodic periodic) {
-            return Optional.of(new Periodic(periodic.retention(), ageStore, nowNanos));
-        }
-        if (setting instanceof CompactionRule.KeepRevisions keep) {
-            return Optional.of(new KeepRevisions(keep.count()));
-        }
-        if (setting instanceof CompactionRule.Off) {
-            return Optional.empty();
-        }
-        throw new IllegalArgumentException("no retention is implemented for " + setting);
+        return switch (setting) {
+            case CompactionRule.Periodic periodic ->
+                Optional.of(new Periodic(periodic.retention(), ageStore, nowNanos));
+            case CompactionRule.KeepRevisions keep -> Optional.of(new KeepRevisions(keep.count()));
+            case CompactionRule.Off _ -> Optional.empty();
+        };
     }
 
     /**

@@ -430,7 +430,7 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** Closes without a flush: the next start finds what a crash would have left. */
     public void abandon() {
-        close(unused -> views.state().database().forgetUnflushed());
+        close(_ -> views.state().database().forgetUnflushed());
     }
 
     private void close(Consumer<StateHousekeeping> last) {

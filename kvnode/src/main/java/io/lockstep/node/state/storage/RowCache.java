@@ -21,7 +21,7 @@ final class RowCache {
 
     /** @param maxBytes the limit for the rows. Their index takes up to a sixth more */
     RowCache(int maxBytes) {
-        Arrays.setAll(shards, unused -> new RowCacheShard(maxBytes >> SHARD_BITS));
+        Arrays.setAll(shards, _ -> new RowCacheShard(maxBytes >> SHARD_BITS));
     }
 
     /** Returns the number of completed writes. A snapshot taken now includes all of them. */

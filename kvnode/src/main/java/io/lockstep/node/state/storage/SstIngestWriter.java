@@ -50,7 +50,7 @@ public final class SstIngestWriter implements AutoCloseable {
             for (Path table : tables) {
                 Files.delete(table);
             }
-        } catch (NoSuchFileException unused) {
+        } catch (NoSuchFileException _) {
             // A new database has no directory yet.
         } catch (IOException e) {
             throw new UncheckedIOException("cannot remove unfinished tables in " + directory, e);

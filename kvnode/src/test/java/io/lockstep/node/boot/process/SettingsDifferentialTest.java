@@ -150,7 +150,7 @@ final class SettingsDifferentialTest {
         try {
             NodeConfig config = config(setting.start(folder, ports));
             if (!served.contains(config)) {
-                try (KvNode unused = KvNode.start(config)) {
+                try (KvNode _ = KvNode.start(config)) {
                     await().pollInterval(Duration.ofMillis(20))
                             .atMost(Duration.ofSeconds(30))
                             .until(() -> isHealthy(ports));

@@ -273,7 +273,7 @@ class LongAnswersTest {
     @Tag("full")
     void stalledClient_thatFillsTheDisk_makesSpaceForAnother() throws Exception {
         start(10, Duration.ofHours(1));
-        try (Socket unused = slowHttp("HTTP/1.1", "HTTP/1.1 200 OK")) {
+        try (Socket _ = slowHttp("HTTP/1.1", "HTTP/1.1 200 OK")) {
             requireWhole(kv().range(ALL).get().getKvsList());
             assertThat(port.metric("lockstep_unread_answers_given_up_total")).isEqualTo(1);
         }

@@ -66,7 +66,7 @@ class FullDiskTest {
 
     @AfterEach
     void stop() throws Exception {
-        try (EmbeddedCluster unused = cluster) {
+        try (EmbeddedCluster _ = cluster) {
             if (disk != null) {
                 Files.deleteIfExists(disk.resolve("filler"));
             }

@@ -33,16 +33,12 @@ class RetentionPolicyTest {
         return compactions;
     }
 
-    /** Java 17 can't check that {@link RetentionPolicy#of} covers the sealed type, so a new rule must fail here. */
     @Test
     void of_everyKindOfRule_compactsUnlessItIsOff() {
         CompactionRule off = new CompactionRule.Off();
         CompactionRule periodic = new CompactionRule.Periodic(Duration.ofHours(1));
         CompactionRule revisions = new CompactionRule.KeepRevisions(10);
 
-        assertThat(CompactionRule.class.getPermittedSubclasses())
-                .as("the rules that Retention.of and this test know")
-                .containsExactlyInAnyOrder(off.getClass(), periodic.getClass(), revisions.getClass());
         assertThat(RetentionPolicy.of(off, ageStore, 0)).isEmpty();
         assertThat(RetentionPolicy.of(periodic, ageStore, 0)).containsInstanceOf(RetentionPolicy.Periodic.class);
         assertThat(RetentionPolicy.of(revisions, ageStore, 0)).containsInstanceOf(RetentionPolicy.KeepRevisions.class);

@@ -121,7 +121,7 @@ class SpilledCommandsTest {
                             .setMaxBytes(1 << 30)
                             .setMaxLeases(1));
         }
-        IntStream.range(0, 6).forEach(unused -> batch.addWritesBuilder().setCommand(write(random)));
+        IntStream.range(0, 6).forEach(_ -> batch.addWritesBuilder().setCommand(write(random)));
         return Command.newBuilder().setBatch(batch);
     }
 

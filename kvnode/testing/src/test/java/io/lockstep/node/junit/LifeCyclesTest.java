@@ -95,7 +95,7 @@ class LifeCyclesTest {
     }
 
     private static void useAlone(EmbeddedCluster cluster) {
-        AtomicInteger users = USERS.computeIfAbsent(cluster, unused -> new AtomicInteger());
+        AtomicInteger users = USERS.computeIfAbsent(cluster, _ -> new AtomicInteger());
         assertThat(users.incrementAndGet()).as("tests that use the cluster").isOne();
         cluster.awaitReady(Duration.ofSeconds(60));
         users.decrementAndGet();
