@@ -37,6 +37,6 @@ function binnedChart(element, { label, time, y, series }) {
 const KINDS = { TimeChart: binnedChart, LaneChart: laneChart, PointChart: pointChart };
 
 for (const element of document.querySelectorAll('[data-chart]')) {
-  const kind = /** @type {keyof KINDS} */ (element.getAttribute('data-chart'));
+  const kind = /** @type {keyof typeof KINDS} */ (element.getAttribute('data-chart'));
   KINDS[kind](element, JSON.parse(element.textContent));
 }
