@@ -34,7 +34,6 @@ func TestContract(t *testing.T) {
 	run(t, "WatchSemantics", plain(k8s.RunWatchSemantics))
 	run(t, "CreateWithTTL", plain(k8s.RunTestCreateWithTTL))
 	run(t, "CreateWithKeyExist", plain(k8s.RunTestCreateWithKeyExist))
-	run(t, "Get", plain(k8s.RunTestGet))
 	run(t, "UnconditionalDelete", plain(k8s.RunTestUnconditionalDelete))
 	run(t, "ConditionalDelete", plain(k8s.RunTestConditionalDelete))
 	run(t, "DeleteWithSuggestion", plain(k8s.RunTestDeleteWithSuggestion))
@@ -58,7 +57,6 @@ func TestContract(t *testing.T) {
 	run(t, "DelayedWatchDelivery", plain(k8s.RunTestDelayedWatchDelivery))
 	run(t, "WatchContextCancel", plain(k8s.RunTestWatchContextCancel))
 	run(t, "WatcherTimeout", plain(k8s.RunTestWatcherTimeout))
-	run(t, "WatchDeleteEventObjectHaveLatestRV", plain(k8s.RunTestWatchDeleteEventObjectHaveLatestRV))
 	run(t, "WatchInitializationSignal", plain(k8s.RunTestWatchInitializationSignal))
 	run(t, "ClusterScopedWatch", plain(k8s.RunTestClusterScopedWatch))
 	run(t, "NamespaceScopedWatch", plain(k8s.RunTestNamespaceScopedWatch))
@@ -79,6 +77,24 @@ func TestContract(t *testing.T) {
 	})
 	run(t, "WatchError", func(ctx context.Context, t *testing.T, s *store) {
 		k8s.RunTestWatchError(ctx, t, s)
+	})
+	run(t, "WatchDeleteEventObjectHaveLatestRV", func(ctx context.Context, t *testing.T, s *store) {
+		k8s.RunTestWatchDeleteEventObjectHaveLatestRV(ctx, t, s, true, false, nil)
+	})
+	run(t, "WatchMultiKeyTransaction", func(ctx context.Context, t *testing.T, s *store) {
+		k8s.RunTestWatchMultiKeyTransaction(ctx, t, s, s.client.Client)
+	})
+	run(t, "Get", func(ctx context.Context, t *testing.T, s *store) {
+		k8s.RunTestGet(ctx, t, s, s.raiseRevision)
+	})
+	run(t, "DeleteOnce", func(ctx context.Context, t *testing.T, s *store) {
+		k8s.RunTestDeleteOnce(ctx, t, s, "", codec)
+	})
+	run(t, "UpdateOnce", func(ctx context.Context, t *testing.T, s *store) {
+		k8s.RunTestUpdateOnce(ctx, t, s, "", codec)
+	})
+	run(t, "OptimisticConcurrency", func(ctx context.Context, t *testing.T, s *store) {
+		k8s.RunTestOptimisticConcurrency(ctx, t, s, false, s.recorder)
 	})
 	run(t, "Create", func(ctx context.Context, t *testing.T, s *store) {
 		k8s.RunTestCreate(ctx, t, s, s.requireKey)

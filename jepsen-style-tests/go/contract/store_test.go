@@ -96,7 +96,7 @@ func openEmptyStore(t *testing.T) *store {
 	versioner := storage.APIObjectVersioner{}
 	inner, err := etcd3.New(client, compactor, codec,
 		func() runtime.Object { return &example.Pod{} }, func() runtime.Object { return &example.PodList{} },
-		"", "/pods/", pods, &s.transformer, etcd3.LeaseManagerConfig{ReuseDurationSeconds: 1, MaxObjectCount: 1000},
+		storagetesting.PodReverseKeyFunc("/pods", true), "", "/pods/", pods, &s.transformer, etcd3.LeaseManagerConfig{ReuseDurationSeconds: 1, MaxObjectCount: 1000},
 		etcd3.NewDefaultDecoder(codec, versioner), versioner)
 	require(t, err)
 	t.Cleanup(inner.Close)
@@ -127,6 +127,8 @@ func (s *store) UpdateTransformer(modify storagetesting.TransformerModifier) fun
 func (s *store) UpdatePrefixTransformer(modify storagetesting.PrefixTransformerModifier) func() {
 	return s.replaceTransformer(modify(newPrefixTransformer()))
 }
+
+func (s *store) UnderlyingStorage() storage.Interface { return s.Interface }
 
 func (s *store) requireKey(ctx context.Context, t *testing.T, key string) {
 	found, err := s.client.KV.Get(ctx, key)
