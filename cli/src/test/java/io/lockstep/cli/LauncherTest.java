@@ -305,8 +305,8 @@ final class LauncherTest {
         write(jdk.resolve("release"), "JAVA_RUNTIME_VERSION=\"25+1\"\nJAVA_VERSION=\"25\"\n");
         write(jdk.resolve("bin/java"), """
                 #!/bin/sh
-                printf '%s\\n' ' AOTCacheOutput ' "$@"
-                for word; do case $word in -XX:AOTCacheOutput=*) : > "${word#*=}" ;; esac; done
+                printf '%s\\n' "$@"
+                for word; do case $word in -XX:AOTCacheOutput=* | -XX:DumpLoadedClassList=*) : > "${word#*=}" ;; esac; done
                 """);
         for (String jar : List.of("tools.jar", "client.jar", "server.jar", "server/a.jar")) {
             writeJar(jar, "old", 1000);
@@ -344,7 +344,7 @@ final class LauncherTest {
     }
 
     @Test
-    void rehearsal_onJava25_hasTheOptionsOfALaterStart() throws Exception {
+    void rehearsal_hasTheOptionsOfALaterStart() throws Exception {
         Map<String, String> variables = installJava25();
 
         List<String> rehearsal = run(Path.of("../dist/src/main/build/rehearse"), variables, home.toString());
@@ -359,6 +359,27 @@ final class LauncherTest {
                 .containsOnly("@" + home.resolve("conf/cli.jvm"), "@" + home.resolve("conf/node.jvm"));
         assertThat(options).isNotEmpty().isSubsetOf(rehearsal);
         assertThat(run(variables, "jepsen")).contains("-Dkv.java.options=" + String.join(" ", options));
+    }
+
+    @Test
+    void rehearsal_withTheFaultTests_listsTheClassesOfANodeForThem() throws Exception {
+        Map<String, String> variables = installJava25();
+        Path classes = home.resolve("cache/25+1/node.classes");
+
+        run(Path.of("../dist/src/main/build/rehearse"), variables, home.toString());
+
+        assertThat(classes).exists();
+        assertThat(run(variables, "jepsen"))
+                .contains(
+                        "-Dkv.node.classes=" + classes,
+                        "-Dkv.node.shared=-XX:AOTCache=" + classes.resolveSibling("node.aot"));
+    }
+
+    @Test
+    void node_withoutARehearsal_startsWithoutACache() throws Exception {
+        assertThat(run(installJava25(), "node"))
+                .contains("io.lockstep.node.Main")
+                .noneMatch(word -> word.contains("AOTCache"));
     }
 
     /** Returns the launcher of a built checkout, in which the program only prints "done". */
@@ -400,7 +421,7 @@ final class LauncherTest {
         write(source, "");
         Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(60)));
 
-        assertThat(run(launcher, noJava, "version")).singleElement().asString().contains("install JDK 17");
+        assertThat(run(launcher, noJava, "version")).singleElement().asString().contains("install JDK 25");
 
         // The file's time is in the future, and yet one build is enough.
         write(home.resolve("tools/mvn"), "#!/bin/sh\n");
@@ -422,25 +443,48 @@ final class LauncherTest {
             assertThat(run(launcher, Map.of("JAVA_HOME", "/nowhere"), "get", "a"))
                     .singleElement()
                     .asString()
-                    .contains(module.equals("a/new") ? "done" : "install JDK 17");
+                    .contains(module.equals("a/new") ? "done" : "install JDK 25");
             Files.delete(source);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1.8.0_452, 3.10.0, kv: java is version 8: install JDK 25 or newer",
+        "24.0.2, 3.10.0, kv: java is version 24: install JDK 25 or newer",
+        "25, 3.9.11, kv: mvn is version 3.9.11: unpack Maven 3.10 or newer",
+        "25, 3.10.0, done",
+        "26.0.1, 4.0.0, done"
+    })
+    void checkout_buildsOnlyWithAJavaAndAMavenThatAreNewEnough(String java, String maven, String lastLine)
+            throws Exception {
+        Path launcher = checkout("");
+        Files.createDirectory(home.resolve("dist/target/lockstep/cache"));
+        Files.delete(home.resolve("dist/target/built"));
+        write(home.resolve("tools/java"), "#!/bin/sh\necho 'openjdk version \"" + java + "\"' >&2\n");
+        write(home.resolve("tools/javac"), "");
+        write(home.resolve("tools/mvn"), "#!/bin/sh\necho 'Apache Maven " + maven + "'\n");
+
+        assertThat(run(launcher, Map.of("PATH", home + "/tools:/usr/bin:/bin"), "version"))
+                .last()
+                .asString()
+                .startsWith(lastLine);
     }
 
     @Test
     void java_tooOldOrMissing_isNamed() throws Exception {
         Files.delete(home.resolve("runtime/bin/java"));
-        Path old = temporary.resolve("jdk-11");
+        Path old = temporary.resolve("jdk-24");
         write(old.resolve("bin/java"), "#!/bin/sh\necho started\n");
-        write(old.resolve("release"), "IMPLEMENTOR=\"Somebody\"\nJAVA_VERSION=\"11.0.2\"\n");
+        write(old.resolve("release"), "IMPLEMENTOR=\"Somebody\"\nJAVA_VERSION=\"24.0.2\"\n");
         assertThat(run(Map.of("JAVA_HOME", old.toString()), "get", "a"))
                 .singleElement()
                 .asString()
-                .startsWith("kv: " + old.resolve("bin/java") + " is version 11.0.2: Lockstep needs 17 or newer");
+                .startsWith("kv: " + old.resolve("bin/java") + " is version 24.0.2: install version 25 or newer");
         assertThat(run(Map.of("PATH", "/nowhere"), "get", "a"))
                 .singleElement()
                 .asString()
-                .startsWith("kv: there is no Java: install version 17 or newer");
+                .startsWith("kv: there is no Java: install version 25 or newer");
     }
 
     @Test
