@@ -1,4 +1,5 @@
-# All checks are in .ci/run. This file only gives it what it needs: root on Debian, the git history and micromamba.
+# All checks are in .ci/run. This file only gives it what it needs: root on Debian 13, the git history, Go and micromamba.
+# Its step "toolchain" installs the JDK, Maven and Node.js.
 name: CI
 on:
   push:
@@ -19,6 +20,10 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.27"
+          cache: false
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global safe.directory "$PWD" && .ci/run
         shell: bash

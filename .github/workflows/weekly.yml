@@ -23,6 +23,10 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.27"
+          cache: false
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global safe.directory "$PWD" && .ci/run programs ${{ matrix.step }}
         shell: bash
