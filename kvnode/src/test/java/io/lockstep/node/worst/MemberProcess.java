@@ -72,10 +72,10 @@ final class MemberProcess implements AutoCloseable {
                 child.directory(directory.toFile()).redirectError(log.toFile()).start();
     }
 
-    /** The heap shrinks less than the inputs, since classes and buffers take 10 MiB of it, and more in a whole node. */
+    /** The heap shrinks less than the inputs, since classes and buffers take 15 MiB of it, and more in a whole node. */
     private static List<String> scaledDown(boolean startsNodes) {
         return List.of(
-                startsNodes ? "-Xmx64m" : "-Xmx24m",
+                startsNodes ? "-Xmx64m" : "-Xmx28m",
                 "-Dlockstep.memory.limitMiB=" + LIMIT_MIB,
                 "-Dlockstep.memory.storageMiB=16",
                 "-XX:+UseSerialGC");
