@@ -66,7 +66,11 @@ public final class EventLoops implements AutoCloseable {
      */
     @SuppressWarnings("deprecation")
     private EventLoopGroup group(int threads, ThreadFactory factory) {
-        return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
+        // For a conditional expression, the compiler would name their common superclass, which only 4.2 has.
+        if (epoll) {
+            return new EpollEventLoopGroup(threads, factory);
+        }
+        return new NioEventLoopGroup(threads, factory);
     }
 
     /** Returns how many accepted connections are open. */
