@@ -167,7 +167,7 @@ final class BelowFloorUpgradeTest {
         Map<Path, HashCode> before = files(cluster.directory(0));
 
         assertThatThrownBy(() -> cluster.runToday(0))
-                .hasMessageContainingAll("still runs an older release", "Stop all members", "kv upgrade finish");
+                .hasMessageContainingAll("still runs an older release", "stop all members", "kv upgrade finish");
 
         assertThat(files(cluster.directory(0))).isEqualTo(before);
         cluster.runRelease(running, 0);

@@ -56,9 +56,10 @@ public final class RollingUpgradeCheck {
             throw new RaftStartException("a rolling upgrade needs feature level " + FeatureLevel.FLOOR + ", but "
                     + directory + " has a lower one, and the member at "
                     + older.get().hostPort()
-                    + " still runs an older release. Nothing was changed. Stop all members, and then start them with "
-                    + Version.TEXT + ". To avoid that outage, run 0.8.0 on all members, including this one, and run"
-                    + " \"kv upgrade finish\" with the kv of 0.8.0 before you upgrade");
+                    + " still runs an older release. Nothing was changed. Start this member with 0.8.0. Once all members"
+                    + " run 0.8.0 and are ready, run \"kv upgrade finish\" with the kv of 0.8.0, unless that is done, and"
+                    + " upgrade again. Or accept an outage: stop all members, and then start them with "
+                    + Version.TEXT);
         }
     }
 }
