@@ -83,6 +83,9 @@ final class LinksTest {
         assertThat(home.resolve("docs/README.md"))
                 .content(UTF_8)
                 .contains("[tutorial](use/tutorial.md)", "guards (`docs/internals/guards.md` in the source)");
+        assertThat(home.resolve("docs/use/test-your-program.md"))
+                .content(UTF_8)
+                .contains("`examples/counter.sh` in the tarball");
     }
 
     private static List<String> brokenLinks(List<Path> pages) throws IOException {
