@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Shell {
     private static final long GRACE_SECONDS = 5;
+
+    /** A line with the command txn, or one of its conditions, which shows that the command was mistyped. */
+    private static final Pattern OF_A_TRANSACTION = Pattern.compile("(^|\\s)txn(\\s|$)|^\\s*\\w+\\(");
 
     private final LineSource lines;
     private final Console console;
@@ -78,6 +82,12 @@ final class Shell {
                     console.error("the rest of the script was not run: standard output is closed");
                 }
                 return code;
+            }
+            if (terminal.isEmpty()
+                    && code == CommandFailed.USAGE
+                    && OF_A_TRANSACTION.matcher(line.get()).find()) {
+                console.error("the rest of the script was not run, because it may hold that transaction's requests");
+                return result;
             }
         }
     }

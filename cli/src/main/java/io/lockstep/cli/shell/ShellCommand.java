@@ -26,7 +26,8 @@ import picocli.CommandLine.Option;
             "Type commands without \"kv\", and quote words as in a Unix shell. The commands share one connection, and"
                     + " the options given here apply to all of them. Tab completes commands, options and keys. Ctrl-C"
                     + " interrupts the running command; Ctrl-D or exit leaves the shell. Without a terminal, commands are"
-                    + " read from standard input, and the exit code is that of the first command that failed.",
+                    + " read from standard input, and the exit code is that of the first command that failed. A"
+                    + " mistake in a transaction ends the script.",
             "",
             "Examples:",
             "  kv shell",

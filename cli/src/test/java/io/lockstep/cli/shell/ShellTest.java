@@ -104,6 +104,17 @@ final class ShellTest {
         assertThat(result.err().lines()).hasSize(2).allMatch(line -> line.startsWith("kv: "));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"txn\nvalu(\"a\") = \"1\"", "txn --bogus", "-w json txn\nmod(a)", "tnx\nmod(\"a\") = \"0\""})
+    void script_transactionWithAMistake_runsNoneOfItsRequests(String start) {
+        KvRun.Result result = script(start + "\n\nput branch/then yes\n\nput branch/else no\n\n");
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("the rest of the script was not run");
+        assertThat(script("get branch/ --prefix").out()).isEmpty();
+    }
+
     @Test
     void script_withStop_endsAtTheFirstFailure() {
         KvRun.Result result = script("put a b --lease 1234\nput stopped it\n", "--stop");
