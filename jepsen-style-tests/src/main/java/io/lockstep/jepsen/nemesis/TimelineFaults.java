@@ -45,8 +45,7 @@ final class TimelineFaults {
                 () -> {
                     boolean reuses =
                             pick % 2 == 0 && Files.exists(folder(cluster).resolve(BACKUP));
-                    return (reuses ? ProblemList.NONE : kvAt(cluster, cluster, "snapshot", "save", BACKUP))
-                            .and(awaitUsers(cluster));
+                    return (reuses ? ProblemList.NONE : save(cluster)).and(awaitUsers(cluster));
                 },
                 () -> {
                     if (!Files.exists(folder(cluster).resolve(BACKUP))) {
@@ -60,6 +59,12 @@ final class TimelineFaults {
                             .and(awaitUsers(cluster))
                             .and(follow(cluster));
                 });
+    }
+
+    /** After a wipe, the previous backup may have a higher revision, and {@code kv} would not replace it. */
+    private static ProblemList save(Cluster cluster) throws IOException {
+        Files.deleteIfExists(folder(cluster).resolve(BACKUP));
+        return kvAt(cluster, cluster, "snapshot", "save", BACKUP);
     }
 
     private static ProblemList restore(Cluster cluster, int node) throws IOException {
