@@ -66,11 +66,9 @@ final class GeneratedCommandsRun implements AutoCloseable {
     private static final int MAX_REPEATS_OF_A_WARNING = 20;
     private static final int COMMANDS_BETWEEN_UNBLOCKS = 150;
     private static final int COMMANDS_SHOWN = 3;
-    private static final List<MethodDescriptor<?, ?>> METHODS = new RpcMethodTable(List.of())
-            .services().stream()
-                    .flatMap(service -> service.getMethods().stream())
-                    .filter(method -> method.getType() == MethodDescriptor.MethodType.UNARY)
-                    .toList();
+    private static final List<MethodDescriptor<?, ?>> METHODS = RpcMethodTable.methodsOfApi()
+            .filter(method -> method.getType() == MethodDescriptor.MethodType.UNARY)
+            .toList();
 
     /** Members build these commands only from requests that they have checked, so they reach the log only that way. */
     private static final Set<CommandCase> CHECKED_BY_THE_API =

@@ -7,6 +7,7 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.harness.network.Http2FrameSplitter.Frame;
+import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.http.json.GatewayJson;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -195,7 +196,7 @@ final class MessageDecoder {
             return isHttp2()
                     ? prototype.getParserForType().parseFrom(bytes)
                     : GatewayJson.parse(bytes, prototype, MAX_MESSAGE_BYTES);
-        } catch (InvalidProtocolBufferException | GatewayJson.Unreadable undecodable) {
+        } catch (InvalidProtocolBufferException | ErrorMapping.Unreadable undecodable) {
             return prototype;
         }
     }

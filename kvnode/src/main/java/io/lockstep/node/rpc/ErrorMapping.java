@@ -33,6 +33,19 @@ public final class ErrorMapping {
         }
     }
 
+    /** Thrown if a body or a header can't be parsed. */
+    public static final class Unreadable extends StatusRuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        public Unreadable(Status status) {
+            super(status);
+        }
+
+        public Unreadable(String what) {
+            this(Status.INVALID_ARGUMENT.withDescription(what));
+        }
+    }
+
     /**
      * Returns the status that the client gets. A failure that is not a {@link KvException} or a cancellation is a bug,
      * and is logged here without the request.
@@ -48,8 +61,8 @@ public final class ErrorMapping {
             String text = String.valueOf(known.getMessage());
             return text.equals(status.getDescription()) ? status : status.withDescription(text);
         }
-        if (cause instanceof StoredWriteError storedWriteError) {
-            return storedWriteError.getStatus();
+        if (cause instanceof StoredWriteError || cause instanceof Unreadable) {
+            return ((StatusRuntimeException) cause).getStatus();
         }
         if (cause instanceof CancellationException) {
             return of(KvError.CANCELLED);
@@ -95,10 +108,6 @@ public final class ErrorMapping {
      */
     public static Status logInAgain(KvError reason) {
         return Status.UNAVAILABLE.withDescription(reason.text());
-    }
-
-    public static Status unreadable(String what) {
-        return Status.INVALID_ARGUMENT.withDescription(what);
     }
 
     public static Status metadataTooLarge(int bytes, int maxBytes) {

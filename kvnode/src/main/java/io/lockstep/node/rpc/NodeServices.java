@@ -2,6 +2,7 @@ package io.lockstep.node.rpc;
 
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
+import io.lockstep.node.rpc.limit.LargeResponseSpooler;
 import io.lockstep.node.serve.read.ReadBarrier;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.serve.watch.WatchHub;

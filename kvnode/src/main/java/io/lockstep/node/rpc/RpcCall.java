@@ -4,19 +4,22 @@ import com.google.protobuf.Message;
 import io.lockstep.api.ReadPath;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.ClientId;
-import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.auth.Credentials;
 import io.lockstep.node.rpc.auth.Login;
+import io.lockstep.node.rpc.caller.Caller;
+import io.lockstep.node.rpc.caller.ConsistencyHeaders;
+import io.lockstep.node.rpc.metrics.CallPhaseTimer;
+import io.lockstep.node.rpc.response.OffHeapResponse;
+import io.lockstep.node.rpc.response.ResponseMemory;
 import io.lockstep.node.serve.read.StalenessProvider;
-import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.lockstep.proto.metadata.ResponseMetadata;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,7 +28,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context of one client call: who sent it, how long it may take, and whether the client still waits. Cancellation
+ * What a service sees of one call: who sent it, how long it may take, and whether the client still waits. Cancellation
  * is synchronized, because the connection's event loop cancels while the service works on any thread.
  */
 public final class RpcCall {
@@ -42,25 +45,13 @@ public final class RpcCall {
     /** When the request was whole. Set before the call is passed to its service. */
     private long arrivedNanos = beginNanos;
 
-    /** This field and the next seven are set before the call is passed to its service. */
-    private ConsistencyHeaders consistency = ConsistencyHeaders.NONE;
+    private final Caller caller;
+    private final Support support;
 
-    private Credentials credentials = Credentials.NONE;
-    private @Nullable SocketAddress client;
-    private @Nullable String requestId;
-
-    private boolean isPage;
+    /** This field and the next are set before the call is passed to its service. */
     private AccessRule rule = AccessRule.ROOT;
 
     private @Nullable Message request;
-
-    /** The error with which a learner rejects this client; it depends on the client's version. */
-    private KvError learnerRefusal = KvError.LEARNER_NOT_SUPPORTED;
-
-    /** This field and the next are set before the call is passed to its service. */
-    private boolean isFromEtcdsGoClient;
-
-    private boolean isFromGrpcJava;
 
     /** How the read was served. Written before the answer completes. */
     private @Nullable ReadPath path;
@@ -72,9 +63,6 @@ public final class RpcCall {
 
     private @Nullable String numbered;
 
-    /** Set before the call is passed to its service. */
-    private Function<RpcCall, Optional<String>> userLookup = call -> Optional.empty();
-
     /** Null until the user is known. Threads may race for it, because it is immutable and can be looked up again. */
     private @Nullable ClientId clientId;
 
@@ -84,73 +72,60 @@ public final class RpcCall {
     private boolean cancelled;
     private @Nullable CompletableFuture<?> pending;
 
-    /** Whether the transport can send a long answer. Written before the service sees the call. */
-    private boolean takesPieces;
-
-    /**
-     * An answer that was spilled to disk, instead of the handler's result. Written before the service completes the
-     * call.
-     */
-    private @Nullable SpilledResponse spilledResponse;
-
-    /** Set by the transport before the service sees the call, as is {@link #reservation}. */
-    private @Nullable DirectResponse directResponse;
-
-    private ResponseMemory.@Nullable Reservation reservation;
-
     private volatile boolean wrongPassword;
 
-    private RpcCall(long clientNanos, long limitNanos) {
-        this.latestNanos = beginNanos + clientNanos;
-        this.deadlineNanos = beginNanos + Math.min(clientNanos, limitNanos);
+    /**
+     * What the port provides for a call.
+     *
+     * @param userLookup finds the user if no permission check has done so yet
+     * @param memory null if the call's responses do not go to a client
+     * @param offHeap null if the response must be a message on the heap
+     */
+    public record Support(
+            Function<RpcCall, Optional<String>> userLookup,
+            ResponseMemory.@Nullable Reservation memory,
+            @Nullable OffHeapResponse offHeap) {
+        public static final Support NONE = new Support(call -> Optional.empty(), null, null);
     }
 
     /**
-     * Starts a call.
-     *
      * @param clientNanos the time until the client's deadline. A tenth of it is reserved for the response, so that the
      *     client gets this node's error and not its own timeout
      * @param limitNanos this node's time limit for the call
      */
+    public RpcCall(Caller caller, Support support, long clientNanos, long limitNanos) {
+        this.caller = caller;
+        this.support = support;
+        long usableNanos = Math.min(clientNanos - clientNanos / 10, STREAM_NANOS);
+        this.latestNanos = beginNanos + usableNanos;
+        this.deadlineNanos = beginNanos + Math.min(usableNanos, limitNanos);
+    }
+
+    /** Starts a call of the node itself. */
     public static RpcCall begin(long clientNanos, long limitNanos) {
-        return new RpcCall(Math.min(clientNanos - clientNanos / 10, STREAM_NANOS), limitNanos);
+        return new RpcCall(Caller.LOCAL, Support.NONE, clientNanos, limitNanos);
     }
 
-    /** Starts a stream, which has no deadline. */
+    /** Starts a call of the node itself that has no deadline. */
     public static RpcCall beginStream() {
-        return new RpcCall(STREAM_NANOS, STREAM_NANOS);
+        return begin(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** Sets the consistency options from the call's metadata. Must be called before the service sees the call. */
-    public void setConsistency(ConsistencyHeaders given) {
-        consistency = given;
+    public Caller caller() {
+        return caller;
     }
 
     public ConsistencyHeaders consistency() {
-        return consistency;
-    }
-
-    public void setClient(@Nullable SocketAddress address) {
-        client = address;
+        return caller.consistency();
     }
 
     /** Returns the caller's address, or null if the call comes from this process. */
     public @Nullable SocketAddress client() {
-        return client;
+        return caller.address();
     }
 
-    /** Names a caller that has not logged in, by its certificate or else by its address. */
-    public String caller() {
-        String name = credentials.commonName();
-        if (name != null) {
-            return "certificate " + name;
-        }
-        return client instanceof InetSocketAddress remote ? "client " + remote.getHostString() : "client local";
-    }
-
-    /** Sets how {@link #clientId} finds the user if no permission check has done so yet. */
-    public void setUserLookup(Function<RpcCall, Optional<String>> lookup) {
-        userLookup = lookup;
+    public Credentials credentials() {
+        return caller.credentials();
     }
 
     /**
@@ -169,76 +144,21 @@ public final class RpcCall {
     }
 
     public void setVerifiedUser(String user) {
-        clientId = clientIdOf(user);
+        clientId = new ClientId(user, ClientId.at(client()).connection());
     }
 
-    /** Returns whose share of a budget this call uses. Callers without an address count as one connection. */
+    /** Returns whose share of a budget this call uses.  */
     public ClientId clientId() {
-        if (clientId == null && !credentials.equals(Credentials.NONE)) {
+        if (clientId == null && !credentials().equals(Credentials.NONE)) {
             // An empty name is not kept, because a stream may outlast the time without auth.
-            userLookup.apply(this).filter(user -> !user.isEmpty()).ifPresent(this::setVerifiedUser);
+            support.userLookup().apply(this).filter(user -> !user.isEmpty()).ifPresent(this::setVerifiedUser);
         }
         ClientId known = clientId;
-        return known == null ? clientIdOf("") : known;
-    }
-
-    private ClientId clientIdOf(String user) {
-        return new ClientId(user, client == null ? "a local client" : client);
+        return known == null ? ClientId.at(client()) : known;
     }
 
     public CallPhaseTimer phases() {
         return phases;
-    }
-
-    public void setRequestId(@Nullable String given) {
-        requestId = given;
-    }
-
-    /** Returns the value of {@code lockstep-request-id}, or null if the client has sent none. */
-    public @Nullable String requestId() {
-        return requestId;
-    }
-
-    public void setPage(boolean given) {
-        isPage = given;
-    }
-
-    /** Whether the call has the {@link io.lockstep.proto.range.PageHeader}. */
-    public boolean isPage() {
-        return isPage;
-    }
-
-    public void setFromEtcdsGoClient(boolean given) {
-        isFromEtcdsGoClient = given;
-    }
-
-    public void setFromGrpcJava(boolean given) {
-        isFromGrpcJava = given;
-    }
-
-    public boolean isFromGrpcJava() {
-        return isFromGrpcJava;
-    }
-
-    public boolean isFromEtcdsGoClient() {
-        return isFromEtcdsGoClient;
-    }
-
-    public void setLearnerRefusal(KvError error) {
-        learnerRefusal = error;
-    }
-
-    public KvError learnerRefusal() {
-        return learnerRefusal;
-    }
-
-    /** Sets the caller's credentials, which are not verified yet. Must be called before the service sees the call. */
-    public void setCredentials(Credentials given) {
-        credentials = given;
-    }
-
-    public Credentials credentials() {
-        return credentials;
     }
 
     /** Sets the request and its access rule. Must be called before the service sees the call. */
@@ -249,17 +169,22 @@ public final class RpcCall {
 
     /** Starts a sub-call with the same caller and its own time limit. Cancelling this call does not cancel it. */
     public RpcCall subCall(long limitNanos) {
-        RpcCall work = begin(Long.MAX_VALUE, limitNanos);
-        work.consistency = consistency;
-        work.requestId = requestId;
-        work.credentials = credentials;
+        RpcCall work = new RpcCall(
+                caller, new Support(support.userLookup(), support.memory(), null), Long.MAX_VALUE, limitNanos);
         work.keptLogin = keptLogin;
-        work.client = client;
         work.clientId = clientId;
-        work.userLookup = userLookup;
         work.rule = rule;
         work.request = request;
-        work.reservation = reservation;
+        return work;
+    }
+
+    /** Returns a call of the same caller that needs no permission, and keeps neither this call's request nor its memory. */
+    public RpcCall detached() {
+        RpcCall work =
+                new RpcCall(caller, new Support(support.userLookup(), null, null), Long.MAX_VALUE, Long.MAX_VALUE);
+        work.keptLogin = keptLogin;
+        work.clientId = clientId;
+        work.rule = AccessRule.OPEN;
         return work;
     }
 
@@ -285,7 +210,7 @@ public final class RpcCall {
                 : missing.stream().map(Long::toHexString).collect(Collectors.joining(","));
     }
 
-    /** Notes that the write was deduplicated by its {@link #requestId}, before its answer is complete. */
+    /** Notes that the write was deduplicated by its {@link Caller#requestId}, before its answer is complete. */
     public void numbered(boolean repeated) {
         numbered = repeated ? "repeated" : "executed";
     }
@@ -308,7 +233,8 @@ public final class RpcCall {
     /** A linearizable read has no such metadata, unless the client has set consistency options in its own. */
     private Map<String, String> readMetadata() {
         ReadPath by = path;
-        if (by == null || (by == ReadPath.READ_PATH_LINEARIZABLE && !consistency.given())) {
+        if (by == null
+                || (by == ReadPath.READ_PATH_LINEARIZABLE && !consistency().given())) {
             return Map.of();
         }
         return ageMillis == StalenessProvider.UNPROVEN
@@ -326,7 +252,7 @@ public final class RpcCall {
         return deadlineNanos;
     }
 
-    long elapsedNanos() {
+    public long elapsedNanos() {
         return System.nanoTime() - beginNanos;
     }
 
@@ -353,29 +279,25 @@ public final class RpcCall {
         deadlineNanos = now + Math.min(latestNanos - now, allowed.toNanos());
     }
 
-    /**
-     * Declares that the transport can send a {@link #spilledResponse()}. Must be called before the service sees the call.
-     */
-    public void enableChunkedResponse() {
-        takesPieces = true;
+    /** Returns null if the response must be a message on the heap. */
+    public @Nullable OffHeapResponse offHeap() {
+        return support.offHeap();
     }
 
-    public void setDirectResponse(DirectResponse response) {
-        directResponse = response;
-    }
-
-    /** Returns null if the transport has no buffers in which a range can be answered. */
-    public @Nullable DirectResponse directResponse() {
-        return directResponse;
-    }
-
-    public void setReservation(ResponseMemory.@Nullable Reservation ofAnswer) {
-        reservation = ofAnswer;
-    }
-
-    /** Returns the memory for the call's answer, or null if its transport does not count that. */
+    /** Returns the memory for the call's responses, or null if they do not go to a client. */
     public ResponseMemory.@Nullable Reservation reservation() {
-        return reservation;
+        return support.memory();
+    }
+
+    /** Returns false if the call must {@link #awaitMemory} for this response. */
+    public boolean tryReserve(long bytes) {
+        ResponseMemory.Reservation memory = support.memory();
+        return memory == null || memory.tryReserve(this::clientId, bytes);
+    }
+
+    /** Releases the memory that the call holds, and waits for this much. May fail with TOO_MANY_REQUESTS. */
+    public CompletableFuture<Void> awaitMemory(long bytes) {
+        return Objects.requireNonNull(support.memory()).await(clientId(), bytes, this::awaitPermit);
     }
 
     /**
@@ -390,19 +312,6 @@ public final class RpcCall {
         }
         propagateCancellationTo(granted);
         return granted.whenComplete((permit, failure) -> extend(left));
-    }
-
-    public boolean supportsChunkedResponse() {
-        return takesPieces;
-    }
-
-    public void setChunkedResponse(SpilledResponse response) {
-        spilledResponse = response;
-    }
-
-    /** Returns the answer on disk that is sent if the handler's result is null. The transport must close it. */
-    public @Nullable SpilledResponse spilledResponse() {
-        return spilledResponse;
     }
 
     /** Whether the call's deadline has passed. */

@@ -2,6 +2,7 @@ package io.lockstep.node.rpc;
 
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.MemoryPlan;
+import io.lockstep.node.rpc.response.ResponseMemoryLimits;
 import java.time.Duration;
 
 /** The limits of the client port. A call that exceeds one is rejected, unless its description says otherwise. */

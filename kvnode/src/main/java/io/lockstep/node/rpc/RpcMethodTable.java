@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** The definitions of all API methods, by their full names. */
 public final class RpcMethodTable {
@@ -47,10 +47,8 @@ public final class RpcMethodTable {
 
     /** @throws IllegalStateException unless the table has exactly the methods of the API's services */
     public RpcMethodTable requireComplete() {
-        List<String> methods = API.stream()
-                .flatMap(service -> service.getMethods().stream())
-                .map(MethodDescriptor::getFullMethodName)
-                .toList();
+        List<String> methods =
+                methodsOfApi().map(MethodDescriptor::getFullMethodName).toList();
         for (String method : methods) {
             if (!byName.containsKey(method)) {
                 throw new IllegalStateException(
@@ -67,21 +65,19 @@ public final class RpcMethodTable {
         return this;
     }
 
+    public static Stream<MethodDescriptor<?, ?>> methodsOfApi() {
+        return API.stream().flatMap(service -> service.getMethods().stream());
+    }
+
+    /** Returns the method's generated descriptor, whose marshallers know the types of its messages. */
+    public static MethodDescriptor<?, ?> generated(String fullMethodName) {
+        return methodsOfApi()
+                .filter(method -> method.getFullMethodName().equals(fullMethodName))
+                .findFirst()
+                .orElseThrow();
+    }
+
     public List<RpcDefinition> rpcs() {
         return List.copyOf(byName.values());
-    }
-
-    public List<ServiceDescriptor> services() {
-        return API;
-    }
-
-    /** Returns the definition of a streaming method; null if the method is unknown or unary. */
-    public @Nullable StreamRpc<?, ?> findStream(String fullMethodName) {
-        return byName.get(fullMethodName) instanceof StreamRpc<?, ?> stream ? stream : null;
-    }
-
-    /** Returns the definition of a unary method; null if the method is unknown or streaming. */
-    public @Nullable UnaryRpc<?, ?> find(String fullMethodName) {
-        return byName.get(fullMethodName) instanceof UnaryRpc<?, ?> unary ? unary : null;
     }
 }

@@ -7,7 +7,6 @@ import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.election.ElectionGrpc;
-import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.watch.EncodedEvents;
 import io.lockstep.node.serve.watch.ResponseBacklog;
@@ -17,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's end of one stream. Answers go out in the order of the calls to {@link #send}; after the end of the
+ * What a service sees of one stream. Answers go out in the order of the calls to {@link #send}; after the end of the
  * stream they are dropped. Any thread may call any method. A lock is needed because the node's threads send answers
  * while the event loop ends the connection.
  *
@@ -26,14 +25,20 @@ import org.jspecify.annotations.Nullable;
  * are read while the client reads no answers.
  */
 public final class StreamCall<R extends Message> {
-    /** The transport of a stream. Only one thread sends or closes at a time. */
+    /** Where the responses go. Only one thread sends or closes at a time. */
     public interface Outlet<R> {
         boolean isReady();
 
-        void send(R answer);
+        /** @param events shared with other streams; empty unless there is a {@link #backlog} */
+        void send(R head, List<EncodedEvents> events);
 
-        /** Ends the stream. Called once, after the last answer. */
+        /** Ends the stream. Called once, after the last response. */
         void close(Status status);
+
+        /** Returns the responses that wait for the client, or null if the outlet takes only whole messages. */
+        default @Nullable ResponseBacklog backlog() {
+            return null;
+        }
     }
 
     /**
@@ -51,20 +56,8 @@ public final class StreamCall<R extends Message> {
 
     private final Outlet<R> outlet;
     private final String method;
-    private final RpcMetrics.ForMethod metrics;
     private final RpcCall opened;
-    private final boolean needsLeader;
     private final long limitNanos;
-    /** Whether any request has arrived. Written by the transport, read by the ticking thread. */
-    private volatile boolean asked;
-
-    private final long openedNanos = System.nanoTime();
-
-    /**
-     * When the connection was last ready for answers. Written by callers of {@link #isReady}, read by the ticking
-     * thread.
-     */
-    private volatile long takenNanos = System.nanoTime();
 
     /** Set by the event loop before the service sees the stream, read by any thread that reports an error. */
     private volatile Consumer<Status> errorObserver = status -> {};
@@ -79,28 +72,16 @@ public final class StreamCall<R extends Message> {
      * @param opened the caller and the options from the stream's metadata
      * @param limitNanos this node's time limit for each request of the stream
      */
-    public StreamCall(
-            Outlet<R> outlet,
-            StreamRpc<?, ?> rpc,
-            RpcMetrics.ForMethod metrics,
-            RpcCall opened,
-            boolean needsLeader,
-            long limitNanos) {
+    public StreamCall(Outlet<R> outlet, String method, RpcCall opened, long limitNanos) {
         this.outlet = outlet;
-        this.method = rpc.method().getFullMethodName();
-        this.metrics = metrics;
+        this.method = method;
         this.opened = opened;
-        this.needsLeader = needsLeader;
         this.limitNanos = limitNanos;
     }
 
     /** Whether the connection can accept another answer without queueing it for long. */
     public boolean isReady() {
-        boolean ready = outlet.isReady();
-        if (ready) {
-            takenNanos = System.nanoTime();
-        }
-        return ready;
+        return outlet.isReady();
     }
 
     /**
@@ -116,25 +97,6 @@ public final class StreamCall<R extends Message> {
             }
         }
         release.run();
-    }
-
-    /** Whether answers are waiting, and the client has read none for the given time. */
-    public boolean isUnreadFor(long nowNanos, long timeoutNanos) {
-        return !isReady() && nowNanos - takenNanos >= timeoutNanos;
-    }
-
-    /** Records that a request has arrived. */
-    public void asked() {
-        asked = true;
-    }
-
-    public void count(Message request) {
-        metrics.received(request);
-    }
-
-    /** Whether the stream has been open for the given time without any request. */
-    public boolean isSilentFor(long nowNanos, long timeoutNanos) {
-        return !asked && nowNanos - openedNanos >= timeoutNanos;
     }
 
     /** Whether the stream ends by itself, as a list or a backup does. */
@@ -168,26 +130,19 @@ public final class StreamCall<R extends Message> {
 
     public void send(R answer) {
         checkPermission();
-        synchronized (this) {
-            if (!over) {
-                metrics.sent(answer.getSerializedSize());
-                outlet.send(answer);
-            }
-        }
+        send(answer, List.of());
     }
 
     /** Sends answers with events that other streams share. The stream must have a {@link #backlog}. */
     public synchronized void send(R head, List<EncodedEvents> events) {
         if (!over) {
-            ResponseRun run = ResponseRun.of(head, events);
-            metrics.sent(run.maxBytes(0));
-            ((QueuedOutlet<R>) outlet).add(run);
+            outlet.send(head, events);
         }
     }
 
     /** Returns the answers that wait for the client, or null if the transport takes only whole messages. */
     public @Nullable ResponseBacklog backlog() {
-        return outlet instanceof QueuedOutlet<R> queue ? queue : null;
+        return outlet.backlog();
     }
 
     /** Sets who is notified of the error that ends the stream, and of those of single requests. */
@@ -210,7 +165,7 @@ public final class StreamCall<R extends Message> {
         close(ErrorMapping.toStatus(failure, method));
     }
 
-    /** Ends the stream with the given status. Transports use this for protocol errors. */
+    /** Ends the stream with the given status.  */
     public void close(Status status) {
         Runnable release;
         synchronized (this) {
@@ -218,7 +173,7 @@ public final class StreamCall<R extends Message> {
                 return;
             }
             over = true;
-            metrics.ended(status);
+
             outlet.close(status);
             release = whenOver;
             whenOver = null;
@@ -228,14 +183,6 @@ public final class StreamCall<R extends Message> {
         }
         if (!status.isOk()) {
             reportError(status);
-        }
-    }
-
-    /** Records that the connection has closed the stream. The transport calls this. */
-    public synchronized void onTransportClosed() {
-        if (!over) {
-            over = true;
-            metrics.ended(ErrorMapping.of(KvError.CANCELLED));
         }
     }
 
@@ -260,9 +207,5 @@ public final class StreamCall<R extends Message> {
 
     public boolean renewsLeases() {
         return renewsLeases(method);
-    }
-
-    public boolean needsLeader() {
-        return needsLeader;
     }
 }

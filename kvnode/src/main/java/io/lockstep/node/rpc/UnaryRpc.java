@@ -7,9 +7,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The definition of a method with one request and one answer.
  *
- * @param mayAnswerInPieces whether the handler may answer null and leave an {@link RpcCall#spilledResponse} instead. It does
- *     so only if the transport has called {@link RpcCall#enableChunkedResponse}. The same holds for a
- *     {@link DirectResponse}
+ * @param mayAnswerInPieces whether the handler may answer null, and leave its response in {@link RpcCall#offHeap} instead
  */
 public record UnaryRpc<Q extends Message, R>(
         MethodDescriptor<Q, R> method,
@@ -27,11 +25,6 @@ public record UnaryRpc<Q extends Message, R>(
     public interface Handler<Q, R> {
         /** Returns the answer. It may throw an error instead of returning a failed future. */
         CompletableFuture<R> handle(Q request, RpcCall call);
-    }
-
-    /** Returns the serialised size of an answer. */
-    public int sizeBytes(R answer) {
-        return SizedResponse.sizeOf(answer);
     }
 
     /** Runs the handler, and turns any exception into a failed future. */

@@ -1,8 +1,7 @@
 /**
- * What all services of the client port share: the definition of a method ({@link io.lockstep.node.rpc.RpcDefinition}),
- * a call in progress, limits, the one mapping of errors to gRPC, the security log, and the interfaces through which the
- * services reach the rest of the node ({@link io.lockstep.node.rpc.NodeServices}). Runs on the client port's event
- * loops and on the read pool. The subpackages use this package, and the node implements its interfaces.
+ * What the services of the client port are written against: the definition of a method ({@link io.lockstep.node.rpc.RpcDefinition}),
+ * their view of a call or a stream, the limits, and the one mapping of errors to gRPC. Any thread may call. The package
+ * {@code rpc.call} runs the calls, and {@code rpc.grpc} and {@code rpc.http} translate the protocols.
  */
 @NullMarked
 package io.lockstep.node.rpc;

@@ -27,6 +27,7 @@ import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.rpc.auth.PasswordHasher;
 import io.lockstep.node.rpc.auth.SimpleTokens;
 import io.lockstep.node.rpc.kv.SiteFencedSubmitter;
+import io.lockstep.node.rpc.limit.LargeResponseSpooler;
 import io.lockstep.node.serve.read.ReadBarrier;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.serve.watch.WatchHub;

@@ -27,6 +27,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
+import io.lockstep.node.rpc.response.EncodedRangeResponse;
 import io.lockstep.proto.log.Command;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -409,7 +410,7 @@ class RpcMethodTableTest {
 
     @SuppressWarnings("unchecked")
     private static CompletableFuture<?> call(RpcMethodTable table, String method, Message request, RpcCall call) {
-        return ((UnaryRpc<Message, ?>) table.find(method)).handle(request, call);
+        return ((UnaryRpc<Message, ?>) TestCalls.unary(table, method)).handle(request, call);
     }
 
     private static String errorOf(CompletableFuture<?> answer) {

@@ -1,6 +1,7 @@
 package io.lockstep.node.base.admission;
 
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 public record ClientId(String user, Object connection) {
     /** The node's own work. */
     public static final ClientId NODE = new ClientId("", "this member");
+
+    /** Returns the client at this address, whose user is not known. Callers without an address count as one connection. */
+    public static ClientId at(@Nullable SocketAddress address) {
+        return new ClientId("", address == null ? "a local client" : address);
+    }
 
     /** Returns the address of a connection without its port. All that have no IP address count as one host. */
     public static String hostOf(@Nullable Object connection) {

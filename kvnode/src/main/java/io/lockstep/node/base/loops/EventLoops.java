@@ -147,6 +147,11 @@ public final class EventLoops implements AutoCloseable {
         return group.iterator().next();
     }
 
+    /** Returns each event loop in turn. */
+    public Executor next() {
+        return group.next();
+    }
+
     /** Returns an executor that uses the event loops in turn. */
     public ScheduledExecutorService any() {
         return group;
@@ -166,7 +171,7 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** Returns the event loop of the calling thread, or null if the thread is not one of these loops. */
-    public @Nullable Executor current() {
+    public @Nullable EventExecutor current() {
         for (EventExecutor loop : group) {
             if (loop.inEventLoop()) {
                 return loop;

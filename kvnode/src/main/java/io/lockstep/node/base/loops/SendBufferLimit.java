@@ -2,6 +2,7 @@ package io.lockstep.node.base.loops;
 
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.DropReason;
+import io.lockstep.node.base.admission.SlowClients;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandler;
@@ -13,10 +14,10 @@ import io.netty.channel.unix.RawUnixChannelOption;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -27,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * takes a small member past its container's limit.
  *
  * <p><b>Rule.</b> Whenever enough has been written to reach the limit, the kernel is asked what is left. If that is more than
- * three quarters of the limit, the connections that have sent nothing for longest are reset. Any event loop may call.
+ * three quarters of the limit, {@link SlowClients} resets some connections. Any event loop may call.
  */
 @ChannelHandler.Sharable
 final class SendBufferLimit extends ChannelOutboundHandlerAdapter {
@@ -46,7 +47,13 @@ final class SendBufferLimit extends ChannelOutboundHandlerAdapter {
 
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
 
-    private record Queue(EpollSocketChannel socket, long bytes, long silentMillis) {}
+    private record Queue(EpollSocketChannel client, long heldBytes, long silentNanos, SendBufferLimit limit)
+            implements SlowClients.Holder {
+        @Override
+        public void drop() {
+            limit.reset(client);
+        }
+    }
 
     SendBufferLimit(long maxBytes, AdmissionControl admission) {
         this.maxBytes = maxBytes;
@@ -87,30 +94,24 @@ final class SendBufferLimit extends ChannelOutboundHandlerAdapter {
         long bytes = 0;
         for (EpollSocketChannel socket : sockets) {
             Queue queue = measure(socket);
-            bytes += queue.bytes;
-            if (queue.bytes >= MIN_FREED_BYTES) {
+            bytes += queue.heldBytes;
+            if (queue.heldBytes >= MIN_FREED_BYTES) {
                 queues.add(queue);
             }
         }
-        queues.sort(Comparator.comparingLong(Queue::silentMillis).reversed());
         long keptBytes = maxBytes / 4 * 3;
-        for (int i = 0; i < queues.size() && bytes > keptBytes; i++) {
-            bytes -= queues.get(i).bytes;
-            reset(queues.get(i).socket);
-        }
+        bytes -= SlowClients.reclaim(SlowClients.Kind.SEND_BUFFER, queues, SlowClients.Shortage.of(bytes - keptBytes));
         return Math.min(bytes, keptBytes);
     }
 
-    private static Queue measure(EpollSocketChannel socket) {
+    private Queue measure(EpollSocketChannel socket) {
         try {
             ByteBuffer memory = socket.config().getOption(MEMORY).order(ByteOrder.nativeOrder());
             int bytes = memory.getInt(5 * Integer.BYTES);
-            return new Queue(
-                    socket,
-                    bytes,
-                    bytes < MIN_FREED_BYTES ? 0 : socket.tcpInfo().lastDataSent());
+            long silentMillis = bytes < MIN_FREED_BYTES ? 0 : socket.tcpInfo().lastDataSent();
+            return new Queue(socket, bytes, TimeUnit.MILLISECONDS.toNanos(silentMillis), this);
         } catch (ChannelException closedOrUnsupported) {
-            return new Queue(socket, 0, 0);
+            return new Queue(socket, 0, 0, this);
         }
     }
 

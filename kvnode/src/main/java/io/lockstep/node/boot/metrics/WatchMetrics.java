@@ -1,6 +1,6 @@
 package io.lockstep.node.boot.metrics;
 
-import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.serve.watch.WatchHub;
 
 public final class WatchMetrics {

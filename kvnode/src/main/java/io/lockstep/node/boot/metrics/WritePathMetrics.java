@@ -1,7 +1,7 @@
 package io.lockstep.node.boot.metrics;
 
-import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.SharedPrefixWaiters;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.serve.propose.AckAllTracker;
 import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.serve.propose.Proposer.Total;

@@ -6,7 +6,7 @@ import io.lockstep.node.archive.write.Archiver;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.config.ArchiveSettings;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

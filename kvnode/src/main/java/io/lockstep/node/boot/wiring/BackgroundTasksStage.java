@@ -4,7 +4,7 @@ import io.lockstep.node.boot.metrics.MemberLagMetrics;
 import io.lockstep.node.boot.metrics.ShareMetrics;
 import io.lockstep.node.boot.metrics.SlowPartMetrics;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.serve.members.LeadershipTransfers;
 import io.lockstep.node.serve.members.MembershipReconciler;
 import io.lockstep.node.site.follow.SourceFollower;

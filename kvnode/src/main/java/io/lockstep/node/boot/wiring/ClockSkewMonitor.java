@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.position.ClockSkewDetector;
 import io.lockstep.node.base.position.ClockSkewDetector.Finding;
-import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.lockstep.node.boot.wiring;
 
 import io.lockstep.node.base.clock.Deadlines;
-import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.writer.DeduplicationExpiry;
 import io.lockstep.proto.log.Command;

@@ -2,8 +2,8 @@ package io.lockstep.node.boot.wiring;
 
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.node.config.Upkeep;
-import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.DiskQuota;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.serve.upkeep.SpaceGuard;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.mvcc.KeyRange;

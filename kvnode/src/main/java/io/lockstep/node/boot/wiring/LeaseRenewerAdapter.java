@@ -1,8 +1,8 @@
 package io.lockstep.node.boot.wiring;
 
 import io.lockstep.node.base.admission.ClientId;
-import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.LeaseRenewer;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.serve.expiry.KeepAliveBatcher;
 import io.lockstep.node.serve.expiry.LeaseClock;
 import io.lockstep.node.serve.expiry.LeaseExpirer;

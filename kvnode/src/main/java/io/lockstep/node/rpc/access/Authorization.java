@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -56,7 +55,6 @@ public final class Authorization {
     private final PermissionRecheckGate gate;
     private final CallerPermissionCheck permissionCheck;
     private final DetachedSiteFence detachFence;
-    private final Function<RpcCall, Optional<String>> userLookup = this::user;
 
     public Authorization(NodeServices services) {
         this.views = services.views();
@@ -84,7 +82,7 @@ public final class Authorization {
         return new StreamRpc<>(rpc.method(), rpc.access(), rpc.json(), rpc.maxOpenRequests(), call -> {
             detachFence.check(call.opened());
             call.opened().setRequest(rpc.access(), null);
-            call.opened().setUserLookup(userLookup);
+
             if (!rpc.takesOneRequest() || rpc.access() == AccessRule.OPEN) {
                 return new AuthorizedListener<>(rpc, rpc.handler().open(call), call, this);
             }
@@ -99,7 +97,7 @@ public final class Authorization {
         detachFence.check(call);
         AccessRule rule = rpc.access().forRequest(request);
         call.setRequest(rule, request);
-        call.setUserLookup(userLookup);
+
         return rule.needsOnlyCaller() ? admitCaller(call, () -> rpc.handle(request, call)) : rpc.handle(request, call);
     }
 

@@ -2,10 +2,10 @@ package io.lockstep.node.rpc.access;
 
 import com.google.protobuf.Message;
 import io.lockstep.node.rpc.AccessRule;
-import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.limit.LargeRequestLimiter;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -35,7 +35,7 @@ final class AuthorizedListener<Q extends Message> implements StreamListener<Q> {
 
     @Override
     public CompletableFuture<?> onRequest(Q request) {
-        call.count(request);
+
         call.opened().setRequest(rule, request);
         CompletableFuture<?> served = serve(request);
         if (!takesOneRequest && request.getSerializedSize() > LargeRequestLimiter.SMALL_BYTES) {

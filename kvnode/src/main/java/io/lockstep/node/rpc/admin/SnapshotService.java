@@ -67,7 +67,7 @@ public final class SnapshotService {
     public static CompletableFuture<BackupChunkSource> openCurrent(
             StreamCall<?> call, ReadExecutor reads, MemberMaintenance member) {
         // Lockstep's own clients don't name themselves, and they must never get less than a full backup.
-        boolean forEtcdsClient = !call.opened().isFromGrpcJava();
+        boolean forEtcdsClient = !call.opened().caller().usesGrpcJava();
         return reads.awaitKeys(call.beginRequest())
                 .exceptionally(failure -> {
                     throw KvException.causeOf(failure) instanceof KvException.Failed failed
@@ -107,7 +107,6 @@ public final class SnapshotService {
         @Override
         public void onEnd() {
             sender.onEnd();
-            call.opened().cancel();
         }
     }
 

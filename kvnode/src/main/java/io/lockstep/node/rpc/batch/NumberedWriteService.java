@@ -6,7 +6,6 @@ import static io.lockstep.node.rpc.JsonPaths.json;
 import com.google.protobuf.Message;
 import io.lockstep.api.Ack;
 import io.lockstep.node.error.SiteRefusal;
-import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
@@ -16,6 +15,7 @@ import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.rpc.kv.WriteCommandFactory;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.state.mvcc.ReadOnlyTxn;
 import io.lockstep.proto.batch.BatchMessages;
 import io.lockstep.proto.log.Command;
@@ -77,7 +77,7 @@ public final class NumberedWriteService {
     }
 
     private static BatchRequest withId(BatchRequest request, RpcCall call) {
-        String header = call.requestId();
+        String header = call.caller().requestId();
         return request.hasId() || header == null
                 ? request
                 : request.toBuilder().setId(RequestIdCodec.parse(header)).build();
@@ -161,7 +161,7 @@ public final class NumberedWriteService {
     }
 
     private <Q extends Message, R> CompletableFuture<R> serve(UnaryRpc<Q, R> rpc, Q request, RpcCall call) {
-        String id = call.requestId();
+        String id = call.caller().requestId();
         Write write = id == null ? null : BatchMessages.write(request);
         if (id == null || write == null || (write.hasTxn() && ReadOnlyTxn.is(write.getTxn()))) {
             return rpc.handle(request, call);

@@ -1,6 +1,11 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.rpc.caller.ConsistencyHeaders;
+import io.lockstep.proto.metadata.ResponseMetadata;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings for access over HTTP: the protection from scripts on other web sites, and the JSON gateway. A list that
@@ -14,6 +19,10 @@ import java.util.List;
 public record HttpAccessConfig(List<String> origins, List<String> hosts, boolean gateway, boolean strictJson) {
     public static final HttpAccessConfig DEFAULT = new HttpAccessConfig(List.of(), List.of(), true, false);
 
+    private static final String ALLOWED_HEADERS =
+            "accept, content-type, authorization, " + String.join(", ", ConsistencyHeaders.HEADERS);
+    private static final String EXPOSED_HEADERS = String.join(", ", ResponseMetadata.ALL);
+
     /** A browser sends an origin without the final slash and the default port that people copy from its address bar. */
     public HttpAccessConfig {
         origins = origins.stream()
@@ -22,11 +31,24 @@ public record HttpAccessConfig(List<String> origins, List<String> hosts, boolean
                 .toList();
     }
 
-    boolean allowsAllOrigins() {
+    /** Adds the headers that let a web page of an allowed origin read a response. */
+    void addCorsHeaders(@Nullable String origin, HttpHeaders response) {
+        if (!origins.isEmpty() && !allowsAllOrigins()) {
+            response.add(HttpHeaderNames.VARY, "origin");
+        }
+        if (allowsAllOrigins() || (origin != null && allowsOrigin(origin))) {
+            response.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, ALLOWED_HEADERS)
+                    .set(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, EXPOSED_HEADERS)
+                    .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "POST, GET, OPTIONS, PUT, DELETE")
+                    .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, allowsAllOrigins() ? "*" : origin);
+        }
+    }
+
+    private boolean allowsAllOrigins() {
         return origins.contains("*");
     }
 
-    boolean allowsOrigin(String origin) {
+    public boolean allowsOrigin(String origin) {
         return allowsAllOrigins() || origins.stream().anyMatch(origin::equalsIgnoreCase);
     }
 

@@ -1,7 +1,7 @@
 package io.lockstep.node.rpc.http;
 
-import io.lockstep.node.rpc.ResponseMemoryLimits;
 import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.response.ResponseMemoryLimits;
 import java.time.Duration;
 
 /**

@@ -4,34 +4,30 @@ import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.ClientId;
-import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.concurrent.EventExecutor;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Leaves a large body in its socket until there is memory for it. If all bodies of a herd were read at once, none would be
- * complete when {@link HttpMemoryLimiter} has to close connections. Hosts take turns, because the user is not known yet.
+ * complete when {@link SlowClients} has to close connections. Hosts take turns, because the user is not known yet.
  *
  * <p>A turn ends with the answer, or earlier if the request stalls or takes long. Such a request continues, but delays
- * nobody, and only the limiter bounds it. Runs on the connection's event loop.
+ * nobody, and only the limit on all JSON memory bounds it. Runs on the connection's event loop.
  */
-final class LargeBodyPacer extends ChannelDuplexHandler {
+final class LargeBodyPacer {
     private static final int MAX_WAITING = 16_384;
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final long CHECK_MILLIS = 150;
     private static final int MAX_CHECKS_PER_TURN = 20;
 
-    private final Budget budget;
-    private final HttpLimits limits;
-    private final RequestDecoder requests;
+    private final EventExecutor loop;
+    private final Consumer<Boolean> setReading;
     private final Runnable refuse;
 
     private @Nullable CompletableFuture<Budget.Permit> turn;
@@ -40,10 +36,9 @@ final class LargeBodyPacer extends ChannelDuplexHandler {
     private boolean isComplete;
     private boolean hasMoved;
 
-    LargeBodyPacer(Budget budget, HttpLimits limits, RequestDecoder requests, Runnable refuse) {
-        this.budget = budget;
-        this.limits = limits;
-        this.requests = requests;
+    LargeBodyPacer(EventExecutor loop, Consumer<Boolean> setReading, Runnable refuse) {
+        this.loop = loop;
+        this.setReading = setReading;
         this.refuse = refuse;
     }
 
@@ -51,35 +46,17 @@ final class LargeBodyPacer extends ChannelDuplexHandler {
         return admission.newBudget("json_bodies", new BudgetLimits(limits.maxHeldBytes() / 2, MAX_WAITING, MAX_WAIT));
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object message) {
+    void onBody(boolean isLast) {
         hasMoved = true;
-        isComplete = message instanceof LastHttpContent;
-        if (message instanceof HttpRequest head && head.decoderResult().isSuccess()) {
-            long bytes = HttpUtil.getContentLength(head, 0L);
-            if (bytes > HttpRequestHandler.SMALL_BYTES && bytes <= limits.maxBodyBytes()) {
-                awaitTurn(ctx, bytes);
-            }
-        }
+        isComplete = isLast;
         if (isComplete && isWaiting) {
             endTurn(); // The request is about to be served, so it must not be refused.
         }
-        ctx.fireChannelRead(message);
     }
 
-    @Override
-    public void channelReadComplete(ChannelHandlerContext ctx) {
-        // The aggregator would ask for the rest of the body.
-        if (!isWaiting) {
-            ctx.fireChannelReadComplete();
-        }
-    }
-
-    private void awaitTurn(ChannelHandlerContext ctx, long bytes) {
-        endTurn();
-        ClientId host = new ClientId("", ClientId.hostOf(ctx.channel().remoteAddress()));
-        CompletableFuture<Budget.Permit> asked = budget.acquire(
-                host, bytes, System.nanoTime() + limits.requestTimeout().toNanos());
+    void awaitTurn(Budget budget, SocketAddress client, long bytes, Duration timeout) {
+        CompletableFuture<Budget.Permit> asked =
+                budget.acquire(new ClientId("", ClientId.hostOf(client)), bytes, System.nanoTime() + timeout.toNanos());
         turn = asked;
         setWaiting(true);
         asked.whenCompleteAsync(
@@ -89,34 +66,34 @@ final class LargeBodyPacer extends ChannelDuplexHandler {
                     }
                     setWaiting(false);
                     if (refusal == null) {
-                        checkLater(ctx, MAX_CHECKS_PER_TURN);
+                        checkLater(MAX_CHECKS_PER_TURN);
                     } else {
                         refuse.run();
                     }
                 },
-                ctx.executor());
+                loop);
     }
 
     private void setWaiting(boolean waiting) {
         if (isWaiting != waiting) {
             isWaiting = waiting;
-            requests.want(!waiting);
+            setReading.accept(!waiting);
         }
     }
 
-    private void checkLater(ChannelHandlerContext ctx, int checksLeft) {
+    private void checkLater(int checksLeft) {
         hasMoved = false;
         Runnable check = () -> {
             if (checksLeft > 1 && (hasMoved || isComplete)) {
-                checkLater(ctx, checksLeft - 1);
+                checkLater(checksLeft - 1);
             } else {
                 endTurn();
             }
         };
-        nextCheck = ctx.executor().schedule(check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        nextCheck = loop.schedule(check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void endTurn() {
+    void endTurn() {
         CompletableFuture<Budget.Permit> ended = turn;
         if (ended == null) {
             return;
@@ -128,19 +105,5 @@ final class LargeBodyPacer extends ChannelDuplexHandler {
         ended.cancel(false);
         ended.thenAccept(Budget.Permit::release);
         setWaiting(false);
-    }
-
-    @Override
-    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) throws Exception {
-        if (isComplete) {
-            endTurn();
-        }
-        super.write(ctx, message, promise);
-    }
-
-    @Override
-    public void handlerRemoved(ChannelHandlerContext ctx) {
-        isWaiting = false;
-        endTurn();
     }
 }

@@ -3,14 +3,11 @@ package io.lockstep.node.rpc.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.socket.DuplexChannel;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.ssl.SslHandler;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,32 +15,31 @@ import org.jspecify.annotations.Nullable;
  * pauses, because a request of twenty bytes takes a kilobyte once it is decoded. Runs on the connection's event loop.
  */
 final class RequestDecoder extends HttpRequestDecoder {
-    /** How long the connection stays open after its last answer, for a client that is still sending. */
-    private static final long LINGER_MILLIS = 1_000;
+    /** Learns of the bytes of a request whose head is not complete yet. */
+    interface HeadListener {
+        void onBytes(int bytes, int totalBytes);
+    }
 
-    private final HttpTimeoutHandler timeouts;
+    private final HeadListener heads;
     private @Nullable ChannelHandlerContext ctx;
+
+    /** How much of the next request's head has arrived; negative while a request is in progress. */
+    private int headBytes;
 
     /** Whether a complete request has been passed on, so that the next one must stay undecoded. */
     private boolean isTaken;
 
-    /**
-     * Whether the current request has been answered. The next request still waits until the client has read most of the
-     * answer.
-     */
-    private boolean isAnswered;
-
     /** Whether the consumer of the request's body is ready for more of it. */
     private boolean isWanted = true;
 
-    /** Whether the last answer has been written. All further input is dropped. */
+    /** Whether all further input is dropped. */
     private boolean isOver;
 
-    RequestDecoder(HttpLimits limits, HttpTimeoutHandler timeouts) {
+    RequestDecoder(HttpLimits limits, HeadListener heads) {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(limits.maxRequestLineBytes())
                 .setMaxHeaderSize(limits.maxHeaderBytes()));
-        this.timeouts = timeouts;
+        this.heads = heads;
     }
 
     @Override
@@ -53,13 +49,18 @@ final class RequestDecoder extends HttpRequestDecoder {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+        if (headBytes >= 0 && !isOver && message instanceof ByteBuf bytes) {
+            int more = headBytes == 0 ? actualReadableBytes() + bytes.readableBytes() : bytes.readableBytes();
+            headBytes += more;
+            heads.onBytes(more, headBytes);
+        }
         super.channelRead(context, message);
         readOrNot(context);
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-        if (isTaken) {
+        if (isTaken || !isWanted) {
             // Bypass the superclass, which would read more from the socket because the last read produced no message.
             context.fireChannelReadComplete();
         } else {
@@ -73,40 +74,23 @@ final class RequestDecoder extends HttpRequestDecoder {
             in.skipBytes(in.readableBytes());
         } else if (!isTaken) {
             super.decode(context, in, out);
+            headBytes = out.isEmpty() ? headBytes : -1;
             isTaken = !out.isEmpty() && out.get(out.size() - 1) instanceof LastHttpContent;
         }
     }
 
     /** Continues with the next request, after the current one has been answered. */
     void next() {
-        isAnswered = true;
-        if (ctx != null) {
-            timeouts.idle(ctx);
-            decodeNext(ctx);
-        }
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
-        decodeNext(context);
-        super.channelWritabilityChanged(context);
-    }
-
-    private void decodeNext(ChannelHandlerContext context) {
-        if (!isAnswered || !context.channel().isWritable()) {
-            return;
-        }
-        isAnswered = false;
+        ChannelHandlerContext context = Objects.requireNonNull(ctx);
         isTaken = false;
         isWanted = true;
-        int bytes = actualReadableBytes();
-        if (bytes > 0) {
-            timeouts.receiving(context, bytes);
-            try {
+        headBytes = 0;
+        try {
+            if (actualReadableBytes() > 0) {
                 channelRead(context, Unpooled.EMPTY_BUFFER);
-            } catch (Exception e) {
-                context.fireExceptionCaught(e);
             }
+        } catch (Exception e) {
+            context.fireExceptionCaught(e);
         }
         readOrNot(context);
     }
@@ -128,26 +112,9 @@ final class RequestDecoder extends HttpRequestDecoder {
         context.channel().config().setAutoRead(isOver || (isWanted && !isFull));
     }
 
-    /**
-     * Closes the connection after a delay. A client that is still sending would otherwise get a reset instead of the
-     * answer.
-     *
-     * @param last the final response; null if it has been written already
-     */
-    void end(@Nullable FullHttpResponse last) {
-        if (ctx == null || isOver) {
-            return;
-        }
-        ChannelHandlerContext context = ctx;
+    /** Reads and drops all further input. */
+    void discardAll() {
         isOver = true;
-        timeouts.answering();
-        readOrNot(context);
-        context.writeAndFlush(last == null ? Unpooled.EMPTY_BUFFER : last).addListener(sent -> {
-            if (context.channel() instanceof DuplexChannel duplex
-                    && context.pipeline().get(SslHandler.class) == null) {
-                duplex.shutdownOutput();
-            }
-            context.executor().schedule(() -> context.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
-        });
+        want(true);
     }
 }

@@ -5,15 +5,14 @@ import io.lockstep.api.Ack;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.CallPhaseTimer.Phase;
 import io.lockstep.node.rpc.CommandSubmitter;
-import io.lockstep.node.rpc.GrowthInFlight;
-import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.SecurityLog;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.limit.GrowthInFlight;
+import io.lockstep.node.rpc.limit.LargeRequestLimiter;
+import io.lockstep.node.rpc.metrics.CallPhaseTimer.Phase;
 import io.lockstep.node.serve.propose.AccessChangeLog;
 import io.lockstep.node.state.apply.CommandKind;
 import io.lockstep.node.state.apply.CommandResult;
@@ -71,7 +70,7 @@ public final class AckLevelWriter {
     }
 
     public CompletableFuture<AckedWrite> submit(Command.Builder command, Ack ack, RpcCall call) {
-        if (call.requestId() != null && !command.hasBatch() && !command.hasLogIn()) {
+        if (call.caller().requestId() != null && !command.hasBatch() && !command.hasLogIn()) {
             throw new KvException.Rejected(
                     KvError.BATCH_INVALID,
                     "lockstep-request-id is for put, delete, txn, add, and the grant and revoke of a lease: leave it out here");
@@ -96,7 +95,7 @@ public final class AckLevelWriter {
             throw new KvException.Failed(KvError.TIMEOUT);
         }
         if (command.getUser().isEmpty()) {
-            command.setCaller(ChangeStamp.shortened(call.caller()));
+            command.setCaller(ChangeStamp.shortened(call.caller().name()));
         }
         CommandKind kind = CommandKind.of(command);
         submitter.requireWritable(kind);
@@ -142,12 +141,12 @@ public final class AckLevelWriter {
      */
     private CompletableFuture<CommandResult> repeatIfUnanswered(
             CommandResult first, Command.Builder command, RpcCall call) {
-        ResponseMemory.Reservation memory = call.reservation();
-        if (first.rejection() != KvError.TOO_MANY_REQUESTS || memory == null) {
+
+        if (first.rejection() != KvError.TOO_MANY_REQUESTS || call.reservation() == null) {
             return CompletableFuture.completedFuture(first);
         }
         return repeatedTxns.during(
-                call, () -> memory.await(call, REPEATED_ANSWER_BYTES).thenCompose(reserved -> apply(command, call)));
+                call, () -> call.awaitMemory(REPEATED_ANSWER_BYTES).thenCompose(reserved -> apply(command, call)));
     }
 
     private CompletableFuture<CommandResult> apply(Command.Builder command, RpcCall call) {

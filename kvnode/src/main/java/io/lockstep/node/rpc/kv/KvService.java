@@ -19,12 +19,12 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.node.rpc.CommandSubmitter;
-import io.lockstep.node.rpc.EncodedRangeResponse;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.ReadViewProvider;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.response.EncodedRangeResponse;
 import io.lockstep.node.state.mvcc.OperationCounters;
 import io.lockstep.node.state.mvcc.PairBuffer;
 import io.lockstep.node.state.mvcc.RangeResult;
@@ -86,7 +86,7 @@ public final class KvService {
         validator.range(request);
         operations.range();
         ReadExecutor.Cost cost = request.getRangeEnd().isEmpty() ? ReadExecutor.Cost.POINT : ReadExecutor.Cost.RANGE;
-        ReadExecutor.Body<EncodedRangeResponse> body = call.isPage() && PastPageRead.supports(request, views)
+        ReadExecutor.Body<EncodedRangeResponse> body = call.caller().isPage() && PastPageRead.supports(request, views)
                 ? new PastPageRead(request)
                 : new RangeRead(request);
         return reads.read(call, ReadConsistency.of(request, call.consistency()), cost, body);

@@ -65,7 +65,7 @@ final class LeaseCountLimit {
             return;
         }
         String user = call.clientId().user();
-        String client = user.isEmpty() ? call.caller() : "user " + user;
+        String client = user.isEmpty() ? call.caller().name() : "user " + user;
         if (grants.getOrDefault(client, 0) >= free) {
             throw new KvException.Rejected(
                     KvError.TOO_MANY_LEASES,

@@ -128,7 +128,7 @@ public final class LeaseService {
         return reads.linearizable(call, ReadExecutor.Cost.SCAN, list).exceptionallyCompose(failure -> {
             boolean unavailable = KvException.causeOf(failure) instanceof KvException.Failed failed
                     && failed.error().code() == KvError.Code.UNAVAILABLE;
-            return unavailable && call.isFromEtcdsGoClient()
+            return unavailable && call.caller().isEtcdsGoClient()
                     ? reads.local(call, ReadExecutor.Cost.SCAN, list)
                     : CompletableFuture.failedFuture(failure);
         });

@@ -6,7 +6,7 @@ import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.lockstep.api.RangeResponse;
-import io.lockstep.node.rpc.EncodedRangeResponse;
+import io.lockstep.node.rpc.response.EncodedRangeResponse;
 import io.lockstep.node.state.mvcc.RangeResult;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -7,16 +7,16 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeStreamResponse;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.rpc.FairExecutor;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.access.Authorization;
-import io.lockstep.node.rpc.intake.CallAdmissionChecks;
+import io.lockstep.node.rpc.call.CallAdmissionChecks;
+import io.lockstep.node.rpc.limit.FairExecutor;
+import io.lockstep.node.rpc.response.ResponseMemory;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.util.List;
@@ -76,11 +76,12 @@ public final class RangeStreamService {
             // A client that is not ready still holds its last chunk.
             boolean ready = call.isReady();
             CompletableFuture<?> reserved = ready
-                    ? memory.await(stream, RangeChunkReader.CHUNK_BYTES + (long) resources.maxValueBytes())
+                    ? stream.awaitMemory(RangeChunkReader.CHUNK_BYTES + (long) resources.maxValueBytes())
                     : StreamRpc.DONE;
             reserved.thenCompose(there -> resources.scans().submit(stream, () -> {
                         if (ready) {
-                            memory.sendingChunk(stream, 0); // The turn counts the chunks that it really reads.
+                            memory.sendingChunk(
+                                    stream.clientId(), 0); // The turn counts the chunks that it really reads.
                         }
                         turn.run();
                         return StreamRpc.DONE;
@@ -126,15 +127,12 @@ public final class RangeStreamService {
             sender.onReady();
         }
 
-        /** Releases the memory of the last chunk, which the connection has sent or dropped by now. */
         @Override
         public void onEnd() {
             if (start != null) {
                 start.cancel();
             }
             sender.onEnd();
-            call.opened().cancel();
-            memory.close();
         }
 
         private final class Chunks implements BackpressuredStreamSender.Source<RangeStreamResponse> {
@@ -153,7 +151,7 @@ public final class RangeStreamService {
                     RangeStreamResponse chunk = RangeStreamResponse.newBuilder()
                             .setRangeResponse(chunks.next(newest))
                             .build();
-                    memory.sendingChunk(call.opened(), chunk.getSerializedSize());
+                    memory.sendingChunk(call.opened().clientId(), chunk.getSerializedSize());
                     return chunk;
                 }
             }

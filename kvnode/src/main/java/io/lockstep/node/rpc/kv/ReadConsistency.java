@@ -5,7 +5,7 @@ import io.lockstep.api.ReadPath;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.ConsistencyHeaders;
+import io.lockstep.node.rpc.caller.ConsistencyHeaders;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.site.SiteRecord;

@@ -1,8 +1,8 @@
 package io.lockstep.node.rpc.kv;
 
-import io.lockstep.node.rpc.FairExecutor;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.limit.FairExecutor;
 import java.util.concurrent.Semaphore;
 
 /**

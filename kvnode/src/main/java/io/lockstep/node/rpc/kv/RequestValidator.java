@@ -11,8 +11,8 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.ConsistencyHeaders;
 import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.caller.ConsistencyHeaders;
 import io.lockstep.node.state.mvcc.ReadOnlyTxn;
 import io.lockstep.proto.range.RangeChunkingRules;
 

@@ -4,13 +4,12 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.CallPhaseTimer.Phase;
-import io.lockstep.node.rpc.DirectResponse;
-import io.lockstep.node.rpc.LargeResponseSpooler;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.SizedResponse;
+import io.lockstep.node.rpc.metrics.CallPhaseTimer.Phase;
+import io.lockstep.node.rpc.response.OffHeapResponse;
+import io.lockstep.node.rpc.response.ResponseMemoryLimits;
+import io.lockstep.node.rpc.response.SizedResponse;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.mvcc.RangeResult;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -93,7 +92,7 @@ final class ResponseBuilder<R> {
         if (sharing != null || !(body instanceof ReadExecutor.SharedBody)) {
             return rest.get();
         }
-        SharedReads.Member member = context.shared().join(List.of(body, consistency, call.supportsChunkedResponse()));
+        SharedReads.Member member = context.shared().join(List.of(body, consistency, call.offHeap() != null));
         sharing = member;
         // The caller gets a copy, because cancelling the stage itself would skip its action.
         return CompletableFuture.completedFuture(rest)
@@ -103,7 +102,7 @@ final class ResponseBuilder<R> {
     }
 
     private CompletableFuture<R> onPool() {
-        boolean maySpool = cost != ReadExecutor.Cost.POINT && call.supportsChunkedResponse();
+        boolean maySpool = cost != ReadExecutor.Cost.POINT && call.offHeap() != null;
         return context.scans().submit(call, () -> attempt(maySpool ? Extent.IN_BOUNDED_MEMORY : Extent.IN_MEMORY));
     }
 
@@ -143,8 +142,11 @@ final class ResponseBuilder<R> {
         // Equal reads share an answer on the heap. A lone one saves that copy.
         boolean alone = extent == Extent.IN_BOUNDED_MEMORY && sharing != null && sharing.isAlone();
         RangeRequest plain = alone ? body.plainRange() : null;
-        DirectResponse direct = call.directResponse();
-        if (plain != null && direct != null && context.directScans().tryAcquire()) {
+        OffHeapResponse direct = call.offHeap();
+        if (plain != null
+                && direct != null
+                && direct.hasBuffers()
+                && context.directScans().tryAcquire()) {
             try {
                 return readInto(direct, plain, view, ageMillis);
             } finally {
@@ -171,7 +173,7 @@ final class ResponseBuilder<R> {
                 : body.readWithin(view, header, services.spooler().heldBytes());
     }
 
-    private Result<R> readInto(DirectResponse response, RangeRequest range, ReadView view, long ageMillis) {
+    private Result<R> readInto(OffHeapResponse response, RangeRequest range, ReadView view, long ageMillis) {
         RangeResult rest;
         int bytes = 0;
         boolean reserved = false;
@@ -180,7 +182,7 @@ final class ResponseBuilder<R> {
             if (rest != null) {
                 bytes = response.finish(
                         rest.toResponse().setHeader(header(view, ageMillis)).build());
-                reserved = tryReserve(bytes);
+                reserved = call.tryReserve(bytes);
             }
         } finally {
             if (!reserved) {
@@ -203,11 +205,11 @@ final class ResponseBuilder<R> {
     }
 
     private Result<R> spool(ReadView view, long ageMillis) {
-        if (!tryReserve(LargeResponseSpooler.SENDING_BYTES)) {
-            return awaitMemory(LargeResponseSpooler.SENDING_BYTES, this::throughFile);
+        if (!call.tryReserve(ResponseMemoryLimits.FILE_SENDING_BYTES)) {
+            return awaitMemory(ResponseMemoryLimits.FILE_SENDING_BYTES, this::throughFile);
         }
-        call.setChunkedResponse(services.spooler()
-                .write(call, file -> body.write(view, header(view, ageMillis), file)));
+        Objects.requireNonNull(call.offHeap())
+                .setFile(services.spooler().write(call, file -> body.write(view, header(view, ageMillis), file)));
         return new Result.AttachedToCall<>(ageMillis);
     }
 
@@ -217,12 +219,7 @@ final class ResponseBuilder<R> {
 
     private Result<R> reserveFor(R answer, long ageMillis) {
         int bytes = SizedResponse.sizeOf(answer);
-        return tryReserve(bytes) ? new Result.Built<>(answer, ageMillis) : awaitMemory(bytes, this::onPool);
-    }
-
-    private boolean tryReserve(int bytes) {
-        ResponseMemory.Reservation memory = call.reservation();
-        return memory == null || memory.tryReserve(call, bytes);
+        return call.tryReserve(bytes) ? new Result.Built<>(answer, ageMillis) : awaitMemory(bytes, this::onPool);
     }
 
     private Result<R> retryWithHigherLimit() {
@@ -230,7 +227,6 @@ final class ResponseBuilder<R> {
     }
 
     private Result<R> awaitMemory(int bytes, Supplier<CompletableFuture<R>> again) {
-        return new Result.Deferred<>(shared(() ->
-                Objects.requireNonNull(call.reservation()).await(call, bytes).thenCompose(reserved -> again.get())));
+        return new Result.Deferred<>(shared(() -> call.awaitMemory(bytes).thenCompose(reserved -> again.get())));
     }
 }

@@ -1,7 +1,7 @@
 package io.lockstep.node.rpc.kv;
 
 import io.lockstep.node.base.admission.MemoryPlan;
-import io.lockstep.node.rpc.SizedResponse;
+import io.lockstep.node.rpc.response.SizedResponse;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.util.HashMap;

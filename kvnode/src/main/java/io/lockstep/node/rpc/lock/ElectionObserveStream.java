@@ -4,13 +4,14 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.election.LeaderRequest;
 import io.lockstep.api.election.LeaderResponse;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.response.ResponseMemory;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,8 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
     /** Cancelled at the end of the stream, together with the current read or wait. */
     private final RpcCall work;
 
-    /** Counts the connection's copy of a value. Null if the transport has a limit of its own. */
-    private final ResponseMemory.@Nullable Reservation memory;
+    /** Counts the connection's copy of a value. */
+    private final ResponseMemory.Reservation memory;
 
     /** Whether the stream waits for its client. Set by the thread that sends, and cleared by the one that resumes. */
     private final AtomicBoolean paused = new AtomicBoolean();
@@ -57,7 +58,7 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
         this.observations = observations;
         this.authorization = authorization;
         this.work = call.beginRequest();
-        this.memory = work.reservation();
+        this.memory = Objects.requireNonNull(work.reservation());
         call.whenOver(this::stop);
     }
 
@@ -131,23 +132,21 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
 
     /** Returns false if there is no memory for the answer. The stream then looks for it again once there is. */
     private boolean reserveOrWait(int bytes) {
-        if (memory == null || bytes <= ResponseMemory.SMALL_BYTES) {
+        if (bytes <= ResponseMemory.SMALL_BYTES) {
             return true;
         }
-        if (memory.tryReserve(work, bytes)) {
-            memory.sendingChunk(work, bytes);
+        if (work.tryReserve(bytes)) {
+            memory.sendingChunk(work.clientId(), bytes);
             return true;
         }
-        endIfFails(memory.await(work, bytes).thenRun(this::awaitChange));
+        endIfFails(work.awaitMemory(bytes).thenRun(this::awaitChange));
         return false;
     }
 
     @Override
     public void onReady() {
         if (call.isReady() && paused.compareAndSet(true, false)) {
-            if (memory != null) {
-                memory.release();
-            }
+            memory.release();
             awaitChange();
         }
     }
@@ -155,9 +154,6 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
     @Override
     public void onEnd() {
         stop();
-        if (memory != null) {
-            memory.close();
-        }
     }
 
     private void stop() {

@@ -16,14 +16,14 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
-import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.SizedResponse;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.LeaseService;
 import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.rpc.kv.RequestValidator;
+import io.lockstep.node.rpc.limit.LargeRequestLimiter;
+import io.lockstep.node.rpc.response.SizedResponse;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
@@ -245,10 +245,8 @@ public final class LockWaitQueue {
                 .addCompare(mine)
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(place.key())));
-        RpcCall caller = step(call);
         // The retries must not keep the original call and its request in memory.
-        caller.setRequest(AccessRule.OPEN, null);
-        caller.setReservation(null);
+        RpcCall caller = call.detached();
         // The deletion needs no permission. Otherwise the key of a waiter that has lost its permission would block the
         // queue.
         Command byCluster =

@@ -3,39 +3,31 @@ package io.lockstep.node.rpc.port;
 import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.NettyServerBuilder;
 import io.lockstep.node.base.admission.AdmissionControl;
-import io.lockstep.node.base.admission.DropReason;
 import io.lockstep.node.base.admission.MemoryPlan;
+import io.lockstep.node.base.admission.SlowClients;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.base.loops.SocketBufferBudget;
 import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.NodeStatus;
-import io.lockstep.node.rpc.ResponseMemory;
+import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.RpcMethodTable;
-import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.SecurityLog;
-import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.admin.HealthService;
-import io.lockstep.node.rpc.http.HttpServerHandlers;
-import io.lockstep.node.rpc.intake.AdmissionComponents;
-import io.lockstep.node.rpc.intake.CallAdmissionChecks;
-import io.lockstep.node.rpc.intake.NodeStatusMetrics;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
-import io.lockstep.node.rpc.intake.OpenStreamTracker;
-import io.lockstep.node.rpc.intake.ReadPool;
+import io.lockstep.node.rpc.call.Calls;
+import io.lockstep.node.rpc.call.OpenStreamTracker;
+import io.lockstep.node.rpc.grpc.GrpcEntrance;
+import io.lockstep.node.rpc.grpc.GrpcProtocolNegotiation;
+import io.lockstep.node.rpc.http.HttpEntrance;
+import io.lockstep.node.rpc.limit.ReadPool;
 import io.lockstep.node.rpc.port.ClientPortConfig.Address;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
-import io.netty.handler.codec.http2.Http2Connection;
-import io.netty.handler.codec.http2.Http2ConnectionAdapter;
-import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -60,24 +52,24 @@ public final class ClientPort implements AutoCloseable {
     private static final int MAX_RESETS = 20_000;
 
     private static final int RESET_WINDOW_SECONDS = 10;
-    private static final long STREAM_TICK_MILLIS = 100;
+
     private static final long CLOSE_TIMEOUT_MILLIS = 2_000;
 
     private final ClientPortConfig config;
     private final NodeStatus status;
     private final ReadPool readPool;
-    private final HttpServerHandlers http;
+    private final HttpEntrance http;
     private final HealthService health;
     private final SecurityLog securityLog;
     private final AdmissionControl admission;
     private final EventLoops loops;
     private final Future<?> ticks;
-    private final GrpcServiceBinder services;
+    private final GrpcEntrance grpc;
     private final List<Server> servers = new ArrayList<>();
     private final List<InetSocketAddress> addresses = new ArrayList<>();
     private final InProcessPort inProcess;
     private final OpenStreamTracker openStreams;
-    private final ResponseMemory memory;
+    private final SlowClients slowClients;
     private final IncompleteFrameLimit incompleteFrames;
     private final SocketBufferBudget socketBuffers;
 
@@ -88,33 +80,30 @@ public final class ClientPort implements AutoCloseable {
         status = node.status();
         securityLog = node.securityLog();
         admission = node.admission();
-        incompleteFrames =
-                new IncompleteFrameLimit(MemoryPlan.ofThisProcess().directBytes(), System::nanoTime, admission);
+        RpcLimits limits = config.limits();
+        slowClients = new SlowClients(
+                new SlowClients.Timeouts(
+                        limits.requests().timeout(),
+                        config.http().requestTimeout(),
+                        node.spooler().unreadTimeout(),
+                        config.http().idleTimeout(),
+                        limits.streams().unreadTimeout()),
+                admission);
+        incompleteFrames = new IncompleteFrameLimit(MemoryPlan.ofThisProcess().directBytes(), slowClients);
         socketBuffers = new SocketBufferBudget(MemoryPlan.ofThisProcess(), admission);
-        readPool = new ReadPool(config.limits());
-        memory = new ResponseMemory(node, config.limits());
-        OpenCallLimiter openCalls =
-                new OpenCallLimiter(config.limits().calls().maxOpen(), node.admission(), new Authorization(node)::user);
+        readPool = new ReadPool(limits);
         health = new HealthService(node.status(), node.memberId());
-        RpcMethodTable table = exchanged.apply(ClientServicesFactory.table(node, config.limits(), readPool, health));
-        openStreams = new OpenStreamTracker(node, config.limits(), new Authorization(node)::user);
-        NodeStatusMetrics.register(node, openCalls, openStreams, memory);
-        AdmissionComponents components = new AdmissionComponents(
-                new CallAdmissionChecks(
-                        node.status(), node.members(), node.clusterId(), openStreams::isElectionOverdue),
-                new RpcMetrics(node.metrics()),
-                openCalls,
-                openStreams,
-                memory,
-                config.limits());
-        services = new GrpcServiceBinder(table, components);
-        http = new HttpServerHandlers(node, table, components, config.http(), config.access(), readPool);
-        inProcess = new InProcessPort(services.definitions(), loops.any());
+        RpcMethodTable table = exchanged.apply(ClientServicesFactory.table(node, limits, readPool, health));
+        Calls calls = new Calls(node, table, limits, slowClients);
+        openStreams = calls.openStreams();
+        http = new HttpEntrance(node, calls, new HttpEntrance.Config(limits, config.http(), config.access()), readPool);
+        grpc = new GrpcEntrance(calls, http, admission, limits.calls().maxPerConnection());
+        inProcess = new InProcessPort(grpc, loops);
         ticks = loops.any()
                 .scheduleWithFixedDelay(
                         DaemonThreads.loggingFailure(LOG, "a tick of the client port failed", this::onTick),
-                        STREAM_TICK_MILLIS,
-                        STREAM_TICK_MILLIS,
+                        SlowClients.TICK.toMillis(),
+                        SlowClients.TICK.toMillis(),
                         TimeUnit.MILLISECONDS);
     }
 
@@ -132,7 +121,7 @@ public final class ClientPort implements AutoCloseable {
     static ClientPort start(
             ClientPortConfig config, EventLoops loops, NodeServices node, UnaryOperator<RpcMethodTable> exchanged)
             throws IOException {
-        GrpcProtocolNegotiation.requireKnownGrpc();
+
         ClientPort port = new ClientPort(config, loops, node, exchanged);
         try {
             port.bind();
@@ -157,7 +146,8 @@ public final class ClientPort implements AutoCloseable {
     }
 
     private ServerCredentials plain(Address address) {
-        return GrpcProtocolNegotiation.credentials(false, grpc -> sniffer(address, grpc, status.isCatchingUp()));
+        return GrpcProtocolNegotiation.credentials(
+                false, negotiation -> sniffer(address, negotiation, status.isCatchingUp()));
     }
 
     private ServerCredentials secured(Address address, TlsHandshakeQueue handshakes) throws IOException {
@@ -170,11 +160,11 @@ public final class ClientPort implements AutoCloseable {
         PortTlsContexts forProbes = address.grpc() && status.isCatchingUp()
                 ? tlsContexts(ApplicationProtocolNames.HTTP_1_1, ApplicationProtocolNames.HTTP_2)
                 : usual;
-        return GrpcProtocolNegotiation.credentials(true, grpc -> {
+        return GrpcProtocolNegotiation.credentials(true, negotiation -> {
             boolean probesOnly = status.isCatchingUp();
             return new TlsConnectionInitializer(
                     probesOnly ? forProbes : usual,
-                    sniffer(address, grpc, probesOnly),
+                    sniffer(address, negotiation, probesOnly),
                     address.alsoPlain(),
                     handshakes,
                     admission.connectingClients(),
@@ -193,25 +183,19 @@ public final class ClientPort implements AutoCloseable {
 
     void onTick(long nowNanos) {
         openStreams.onTick(nowNanos);
-        services.onTick(nowNanos);
-        memory.onTick(nowNanos);
-        incompleteFrames.onTick();
-        http.onTick();
+        slowClients.onTick(nowNanos);
         health.onTick();
         securityLog.onTick(nowNanos);
     }
 
-    private ProtocolSniffer sniffer(Address address, GrpcHttp2ConnectionHandler grpc, boolean probesOnly) {
+    private ProtocolSniffer sniffer(Address address, GrpcProtocolNegotiation negotiation, boolean probesOnly) {
         Consumer<ChannelHandlerContext> http1 = ctx -> {
             GrpcProtocolNegotiation.leaveGrpc(ctx.pipeline());
-            http.serveHttp1(ctx.pipeline(), address.paths(), probesOnly);
+            http.serveHttp1(ctx.channel(), address.paths(), probesOnly);
         };
         Consumer<ChannelHandlerContext> http2 = ctx -> {
-            reportProtocolErrors(grpc.connection(), ctx.channel().remoteAddress());
-            http.serveHttp2(ctx.channel(), grpc, address.paths());
-            limitStreams(ctx, grpc);
-            incompleteFrames.install(ctx.channel(), grpc);
-            GrpcProtocolNegotiation.becomeGrpc(ctx, grpc, services.direct());
+            incompleteFrames.install(ctx.channel(), negotiation.decoder());
+            negotiation.becomeGrpc(ctx, grpc, address.paths());
         };
         // gRPC clients send calls to every member that completes the handshake. A closed connection makes them move on.
         Consumer<ChannelHandlerContext> onPreface = probesOnly ? ChannelHandlerContext::close : http2;
@@ -220,26 +204,6 @@ public final class ClientPort implements AutoCloseable {
                 http1,
                 config.http().firstBytesTimeout().toMillis(),
                 admission);
-    }
-
-    private void limitStreams(ChannelHandlerContext ctx, GrpcHttp2ConnectionHandler grpc) {
-        int maxStreams = config.limits().calls().maxPerConnection();
-        GrowingStreamLimit.install(grpc, maxStreams);
-        Runnable report = () -> admission.reportStreamLimit(ctx.channel().remoteAddress(), maxStreams);
-        grpc.connection().addListener(new StreamLimitMonitor(grpc.connection(), maxStreams, ctx.executor(), report));
-    }
-
-    /** gRPC and netty close such connections by themselves. */
-    private void reportProtocolErrors(Http2Connection connection, SocketAddress client) {
-        connection.addListener(new Http2ConnectionAdapter() {
-            @Override
-            public void onGoAwaySent(int lastStream, long errorCode, ByteBuf details) {
-                // INTERNAL_ERROR also follows a client's own reset of the socket.
-                if (errorCode != Http2Error.NO_ERROR.code() && errorCode != Http2Error.INTERNAL_ERROR.code()) {
-                    admission.reportDrop(DropReason.PROTOCOL_ERROR, client);
-                }
-            }
-        });
     }
 
     /** A connection keeps its last read while a frame is incomplete, so a small member reads less at a time. */
@@ -253,13 +217,12 @@ public final class ClientPort implements AutoCloseable {
 
     private Server bind(SocketAddress address, ServerCredentials credentials) throws IOException {
         NettyServerBuilder builder = loops.server(address, credentials, socketBuffers);
-        services.definitions().forEach(builder::addService);
+        grpc.addServices(builder, loops);
+        grpc.limit(builder);
         limitReads(builder);
         Server server = builder.directExecutor()
-                .maxConcurrentCallsPerConnection(Math.min(
-                        GrowingStreamLimit.FIRST, config.limits().calls().maxPerConnection()))
                 .maxInboundMessageSize(config.limits().maxMessageBytes())
-                .maxInboundMetadataSize(MetadataSizeLimiter.MAX_DECODED_BYTES)
+
                 // The flow-control window fits the largest message, so that no request waits for a window update.
                 .flowControlWindow(Math.max(1 << 20, config.limits().maxMessageBytes()))
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
@@ -301,14 +264,15 @@ public final class ClientPort implements AutoCloseable {
     @Override
     public void close() {
         health.close();
+        http.beginClosing();
         openStreams.beginClosing();
         inProcess.shutdown();
-        var httpClosed = http.beginClosing(CLOSE_TIMEOUT_MILLIS);
+
         servers.forEach(Server::shutdown);
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MILLIS);
         try {
             inProcess.awaitTermination(deadlineNanos);
-            httpClosed.await(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+
             for (Server server : servers) {
                 server.awaitTermination(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
             }

@@ -1,7 +1,5 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.rpc.FairExecutor;
-import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcLimits;
@@ -25,6 +23,8 @@ import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
 import io.lockstep.node.rpc.kv.SlowCallLogger;
 import io.lockstep.node.rpc.kv.WatchService;
 import io.lockstep.node.rpc.kv.WriteCommandFactory;
+import io.lockstep.node.rpc.limit.FairExecutor;
+import io.lockstep.node.rpc.limit.LargeRequestLimiter;
 import io.lockstep.node.rpc.lock.ElectionService;
 import io.lockstep.node.rpc.lock.LockService;
 import io.lockstep.node.rpc.lock.LockWaitQueue;

@@ -2,21 +2,24 @@ package io.lockstep.node.rpc.port;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.base.loops.EventLoops;
+import io.lockstep.node.rpc.grpc.GrpcEntrance;
 import io.lockstep.proto.host.GrpcProviders;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serves callers in this process without TCP, with the same checks, deadlines, metadata and trailers. Calls run on the
+ * Serves callers in this process without TCP, with the same checks, deadlines, metadata and trailers. Each call runs on one of the
  * port's event loops. Answers arrive on the channel's own threads, so a blocking callback can't delay the server.
  */
 final class InProcessPort {
@@ -25,11 +28,17 @@ final class InProcessPort {
     private final Server server;
     private final ManagedChannel channel;
 
-    InProcessPort(List<ServerServiceDefinition> services, Executor executor) {
+    InProcessPort(GrpcEntrance grpc, EventLoops loops) {
         String name = InProcessServerBuilder.generateName();
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name);
-        services.forEach(builder::addService);
-        server = builder.executor(executor)
+        grpc.addServices(builder, loops);
+        server = builder.executor(loops.any())
+                .callExecutor(new ServerCallExecutorSupplier() {
+                    @Override
+                    public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata metadata) {
+                        return loops.next();
+                    }
+                })
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .build();
         GrpcProviders.addMissing();

@@ -1,7 +1,7 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.base.admission.AdmissionControl;
-import io.lockstep.node.base.admission.DropReason;
+import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.node.base.admission.SlowClients;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
@@ -9,13 +9,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,34 +17,29 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Problem.</b> If thousands of connections send large requests at once, each is in the middle of a record and of a frame.
  * Refusing their calls frees neither, since the bytes that are on their way must still be decoded.
  *
- * <p><b>Rule.</b> These buffers may always take 3/8 of the direct memory. Beyond that, silent connections are closed. If half of
- * the memory is in use, so is each connection that ends its turn with such a buffer. Any event loop may call.
+ * <p><b>Rule.</b> These buffers may always take 3/8 of the direct memory. Beyond that, {@link SlowClients} closes silent
+ * connections. If half of the memory is in use, there is no space for another such buffer, and its connection is closed at once.
+ * Any event loop may call.
  */
 final class IncompleteFrameLimit {
     /** The limit of connections bounds smaller buffers. */
     static final int SMALL_BYTES = 4 << 10;
 
-    static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private static final CompactCumulator COMPACT = new CompactCumulator();
 
     private final long shareBytes;
     private final long shortFromBytes;
-    private final LongSupplier nanoTime;
-    private final AdmissionControl admission;
+    private final SlowClients slowClients;
 
-    /** The buffers, in the order of their connections' last reads. */
-    private final Map<Holder, Held> held = new LinkedHashMap<>();
-
-    private long heldBytes;
-
-    private record Held(int bytes, long sinceNanos) {}
-
-    IncompleteFrameLimit(long directBytes, LongSupplier nanoTime, AdmissionControl admission) {
+    IncompleteFrameLimit(long directBytes, SlowClients slowClients) {
         this.shareBytes = directBytes / 8 * 3;
         this.shortFromBytes = directBytes / 2;
-        this.nanoTime = nanoTime;
-        this.admission = admission;
+        this.slowClients = slowClients;
+        slowClients.measure(SlowClients.Kind.FRAME, () -> SlowClients.Shortage.of(excessBytes()));
+    }
+
+    private long excessBytes() {
+        return slowClients.heldBytes(SlowClients.Kind.FRAME) - shareBytes;
     }
 
     /** Counts what this decoder of the connection keeps between its turns. */
@@ -61,38 +49,10 @@ final class IncompleteFrameLimit {
         channel.pipeline().addFirst(holder);
     }
 
-    void onTick() {
-        removeSilent().forEach(Holder::close);
-    }
-
-    /** Records the size of a holder's buffer, and returns whether all of them exceed their share. */
-    private synchronized boolean hold(Holder holder, int bytes) {
-        Held earlier = held.remove(holder);
-        heldBytes += bytes - (earlier == null ? 0 : earlier.bytes);
-        if (bytes > 0) {
-            held.put(holder, new Held(bytes, nanoTime.getAsLong()));
-        }
-        return heldBytes > shareBytes;
-    }
-
-    private synchronized List<Holder> removeSilent() {
-        List<Holder> silent = new ArrayList<>();
-        Iterator<Map.Entry<Holder, Held>> oldest = held.entrySet().iterator();
-        while (heldBytes > shareBytes) {
-            Map.Entry<Holder, Held> entry = oldest.next();
-            if (nanoTime.getAsLong() - entry.getValue().sinceNanos <= SILENCE_NANOS) {
-                break;
-            }
-            heldBytes -= entry.getValue().bytes;
-            silent.add(entry.getKey());
-            oldest.remove();
-        }
-        return silent;
-    }
-
     /** Runs on its connection's event loop, except for {@link #close}. */
     private final class Holder extends ChannelInboundHandlerAdapter implements ByteToMessageDecoder.Cumulator {
         private final Channel channel;
+        private final SlowClients.Wait wait;
         /** The decoder's buffer, until the end of the turn. Without a reference of our own, the pool could reuse it. */
         private @Nullable ByteBuf decoding;
 
@@ -101,6 +61,9 @@ final class IncompleteFrameLimit {
 
         Holder(Channel channel) {
             this.channel = channel;
+            // Each read begins the wait again, so it needs no other measure of progress.
+            this.wait = slowClients.newWait(
+                    SlowClients.Kind.FRAME, ClientId.at(channel.remoteAddress()), () -> 0, this::close);
         }
 
         @Override
@@ -135,7 +98,7 @@ final class IncompleteFrameLimit {
             }
             trim(buffer);
             if (count(buffer.capacity() > SMALL_BYTES ? buffer.capacity() : 0) && isShortOfMemory()) {
-                close();
+                wait.drop();
             }
             // The decoder would free its buffer only after the loop has read thousands of other connections.
             if (!channel.isActive()) {
@@ -154,9 +117,15 @@ final class IncompleteFrameLimit {
 
         /** Returns whether this buffer counts, and all of them exceed their share. */
         private boolean count(int bytes) {
-            boolean isBeyondShare = (isCounted || bytes > 0) && hold(this, bytes);
+            if (isCounted) {
+                wait.end();
+            }
             isCounted = bytes > 0;
-            return isCounted && isBeyondShare;
+            if (isCounted) {
+                wait.hold(bytes);
+                wait.begin();
+            }
+            return isCounted && excessBytes() > 0;
         }
 
         private boolean isShortOfMemory() {
@@ -175,7 +144,7 @@ final class IncompleteFrameLimit {
         private void close() {
             ChannelHandlerContext first = channel.pipeline().firstContext();
             if (first != null && channel.isActive()) {
-                admission.reportDrop(DropReason.INCOMPLETE_FRAME, channel.remoteAddress());
+
                 first.close();
             }
         }

@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.port;
 
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.DropReason;
+import io.lockstep.node.rpc.grpc.GrpcProtocolNegotiation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;

@@ -3,6 +3,7 @@ package io.lockstep.node.rpc.port;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.admission.ConnectingClients;
 import io.lockstep.node.base.tls.PortTlsContexts;
+import io.lockstep.node.rpc.grpc.GrpcProtocolNegotiation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;

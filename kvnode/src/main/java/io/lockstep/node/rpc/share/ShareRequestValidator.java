@@ -3,7 +3,7 @@ package io.lockstep.node.rpc.share;
 import io.lockstep.api.Ack;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.ConsistencyHeaders;
+import io.lockstep.node.rpc.caller.ConsistencyHeaders;
 import io.lockstep.node.rpc.kv.RequestValidator;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.share.ShareJoinRules;

@@ -1,7 +1,8 @@
 package io.lockstep.node.serve.watch;
 
+import io.lockstep.node.base.admission.SlowClients;
+import io.lockstep.node.base.admission.SlowClients.Kind;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the total memory of the encoded events that are waiting to be sent to clients, across all watch streams. A
@@ -26,14 +26,11 @@ import java.util.concurrent.TimeUnit;
  * revision cannot be split.
  *
  * <p>Many stalled connections together can still fill a pool. If a client that is reading has to wait as a result,
- * stalled streams are reset, starting with those that use the most memory.
+ * {@link SlowClients} resets stalled streams.
  *
  * <p>Only the watch thread uses this class.
  */
 final class EventBudget {
-    /** A stream is stalled if its client has accepted no byte for this long. */
-    static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
-
     /** Tiny events are about three times as large in JSON. */
     private static final int JSON_FACTOR = 3;
 
@@ -75,9 +72,9 @@ final class EventBudget {
         final WatchStream stream;
         final ResponseBacklog backlog;
         final Deque<Charge> charges = new ArrayDeque<>(2);
-        long sentBytes = -1;
+        long progress = -1;
         long movedNanos;
-        boolean stalled;
+        long silentNanos;
 
         Holder(WatchStream stream, ResponseBacklog backlog) {
             this.stream = stream;
@@ -97,13 +94,20 @@ final class EventBudget {
             return charges.isEmpty();
         }
 
+        void reset() {
+            backlog.discard();
+            stream.onStalled();
+            keep(0);
+            resetCount++;
+        }
+
         void noteProgress(long nowNanos) {
-            long sent = backlog.sentBytes();
-            if (sent != sentBytes) {
-                sentBytes = sent;
+            long now = backlog.progress();
+            if (now > progress) {
+                progress = now;
                 movedNanos = nowNanos;
             }
-            stalled = nowNanos - movedNanos >= STALL_NANOS;
+            silentNanos = nowNanos - movedNanos;
         }
 
         long bytesIn(Pool pool) {
@@ -202,14 +206,31 @@ final class EventBudget {
         if (starved.isEmpty()) {
             return;
         }
-        for (Holder holder : stalledByBytes(pool)) {
-            boolean blocksItsConnection = starved.contains(holder.stream.connection()) && !pool.admits(holder.stream);
-            if (pool.usedBytes > poolBytes / 4 * 3 || blocksItsConnection) {
-                holder.backlog.discard();
-                holder.stream.onStalled();
-                holder.keep(0);
-                resetCount++;
-            }
+        List<Share> shares = holders.values().stream()
+                .map(holder -> new Share(holder, holder.bytesIn(pool)))
+                .toList();
+        SlowClients.reclaim(
+                Kind.EVENTS,
+                shares,
+                share -> pool.usedBytes > poolBytes / 4 * 3
+                        || (starved.contains(share.client().connection()) && !pool.admits(share.client())));
+    }
+
+    /** What one stream holds of one pool. */
+    private record Share(Holder holder, long heldBytes) implements SlowClients.Holder {
+        @Override
+        public WatchStream client() {
+            return holder.stream;
+        }
+
+        @Override
+        public long silentNanos() {
+            return holder.silentNanos;
+        }
+
+        @Override
+        public void drop() {
+            holder.reset();
         }
     }
 
@@ -218,20 +239,12 @@ final class EventBudget {
         Set<Object> starved = new HashSet<>();
         waiting.forEach((stream, awaited) -> {
             Holder holder = holders.get(stream);
-            if (awaited == pool && !pool.admits(stream) && (holder == null || !holder.stalled)) {
+            if (awaited == pool
+                    && !pool.admits(stream)
+                    && (holder == null || !Kind.EVENTS.isStalled(holder.silentNanos))) {
                 starved.add(stream.connection());
             }
         });
         return starved;
-    }
-
-    private List<Holder> stalledByBytes(Pool pool) {
-        return holders.values().stream()
-                .filter(holder -> holder.stalled)
-                .map(holder -> Map.entry(holder, holder.bytesIn(pool)))
-                .filter(held -> held.getValue() > 0)
-                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-                .map(Map.Entry::getKey)
-                .toList();
     }
 }

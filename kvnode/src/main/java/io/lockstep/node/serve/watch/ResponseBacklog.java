@@ -7,8 +7,8 @@ public interface ResponseBacklog {
     /** Returns how many responses wait; a run of {@link SharedEvents} counts as one. They leave in order. */
     int size();
 
-    /** Returns how many bytes have reached the socket so far. */
-    long sentBytes();
+    /** Returns a number that grows while responses reach the socket. */
+    long progress();
 
     /** Whether the stream also needs its events as JSON. */
     boolean isJson();

@@ -7,6 +7,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.auth.Credentials;
+import io.lockstep.node.rpc.caller.Caller;
 import io.lockstep.node.state.auth.KnownUsers;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -20,9 +21,8 @@ class PermissionRecheckGateTest {
     private final Authorization authorization = new Authorization(node.services());
 
     private CompletableFuture<Void> keepAlive(int clientPort) {
-        RpcCall call = RpcCall.beginStream();
-        call.setClient(new InetSocketAddress(clientPort));
-        call.setCredentials(new Credentials("unknown", null));
+        Caller caller = Caller.at(new InetSocketAddress(clientPort), new Credentials("unknown", null));
+        RpcCall call = new RpcCall(caller, RpcCall.Support.NONE, Long.MAX_VALUE, Long.MAX_VALUE);
         return authorization.renew(call, 7);
     }
 

@@ -11,6 +11,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMethodTable;
+import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
@@ -63,7 +64,7 @@ class AuthenticateHandlerTest {
                 ClientServicesFactory.table(node.services(), TestLimits.DEFAULTS, Runnable::run, node.health());
         @SuppressWarnings("unchecked") // Of the method that is asked for.
         UnaryRpc<AuthenticateRequest, AuthenticateResponse> rpc = (UnaryRpc<AuthenticateRequest, AuthenticateResponse>)
-                table.find(AuthGrpc.getAuthenticateMethod().getFullMethodName());
+                TestCalls.unary(table, AuthGrpc.getAuthenticateMethod().getFullMethodName());
         AuthenticateRequest request = AuthenticateRequest.newBuilder()
                 .setName("ann")
                 .setPassword(password)

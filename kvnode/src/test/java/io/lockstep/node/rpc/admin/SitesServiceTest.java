@@ -9,6 +9,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMethodTable;
+import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
@@ -39,7 +40,7 @@ class SitesServiceTest {
 
     @SuppressWarnings("unchecked") // The table holds each method with its own types.
     private <Q extends Message, R> R call(MethodDescriptor<Q, R> method, Q request) {
-        UnaryRpc<Q, R> rpc = (UnaryRpc<Q, R>) table.find(method.getFullMethodName());
+        UnaryRpc<Q, R> rpc = (UnaryRpc<Q, R>) TestCalls.unary(table, method.getFullMethodName());
         long nanos = TimeUnit.SECONDS.toNanos(5);
         return rpc.handle(request, RpcCall.begin(nanos, nanos)).join();
     }

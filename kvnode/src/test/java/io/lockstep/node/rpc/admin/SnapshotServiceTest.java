@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
 import io.lockstep.node.base.admission.AdmissionControl;
@@ -14,11 +13,10 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.BackupChunkSource;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.lockstep.node.serve.watch.EncodedEvents;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -110,10 +108,8 @@ class SnapshotServiceTest {
         CompletableFuture<Status> read(SnapshotService service) {
             StreamRpc<SnapshotRequest, SnapshotResponse> rpc = (StreamRpc<SnapshotRequest, SnapshotResponse>)
                     service.rpcs().get(0);
-            RpcMetrics.ForMethod metrics =
-                    new RpcMetrics(new PrometheusRegistry()).of(MaintenanceGrpc.getSnapshotMethod());
             StreamCall<SnapshotResponse> call =
-                    new StreamCall<>(this, rpc, metrics, RpcCall.beginStream(), false, TimeUnit.MINUTES.toNanos(1));
+                    new StreamCall<>(this, rpc.name(), RpcCall.beginStream(), TimeUnit.MINUTES.toNanos(1));
             StreamListener<SnapshotRequest> listener = rpc.handler().open(call);
             listener.onRequest(SnapshotRequest.getDefaultInstance());
             Thread taker = new Thread(() -> {
@@ -134,7 +130,7 @@ class SnapshotServiceTest {
         }
 
         @Override
-        public void send(SnapshotResponse answer) {
+        public void send(SnapshotResponse answer, List<EncodedEvents> events) {
             full.set(true);
         }
 

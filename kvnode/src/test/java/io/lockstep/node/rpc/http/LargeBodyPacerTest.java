@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.error.KvException;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -22,58 +20,58 @@ class LargeBodyPacerTest {
     private final Budget budget = LargeBodyPacer.budget(LIMITS, admission);
     private int refused;
 
-    private EmbeddedChannel announce(int bytes) {
-        RequestDecoder requests = new RequestDecoder(LIMITS, null);
-        EmbeddedChannel channel =
-                new EmbeddedChannel(requests, new LargeBodyPacer(budget, LIMITS, requests, () -> refused++));
-        channel.freezeTime();
-        send(channel, "POST / HTTP/1.1\r\nContent-Length: " + bytes + "\r\n\r\n");
-        return channel;
-    }
+    private final class Body {
+        final EmbeddedChannel channel = new EmbeddedChannel();
+        final LargeBodyPacer pacer =
+                new LargeBodyPacer(channel.eventLoop(), channel.config()::setAutoRead, () -> refused++);
 
-    private static void send(EmbeddedChannel channel, String text) {
-        channel.writeInbound(Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.US_ASCII)));
-        channel.releaseInbound();
-    }
+        Body() {
+            channel.freezeTime();
+            pacer.awaitTurn(budget, channel.remoteAddress(), BODY_BYTES, AMPLE);
+        }
 
-    private static boolean isRead(EmbeddedChannel channel) {
-        channel.runPendingTasks();
-        return channel.config().isAutoRead();
+        boolean isRead() {
+            channel.runPendingTasks();
+            return channel.config().isAutoRead();
+        }
     }
 
     @Test
-    void largeBody_waitsUntilAnotherIsAnswered_butASmallOneDoesNot() {
-        EmbeddedChannel first = announce(BODY_BYTES);
-        EmbeddedChannel second = announce(BODY_BYTES);
-        send(first, "a".repeat(BODY_BYTES));
-        assertThat(isRead(second)).isFalse();
-        assertThat(isRead(announce(100))).isTrue();
+    void largeBody_waitsUntilAnotherIsAnswered() {
+        Body first = new Body();
+        Body second = new Body();
+        assertThat(first.isRead()).isTrue();
+        first.pacer.onBody(true);
+        assertThat(second.isRead()).isFalse();
 
-        first.writeOutbound("the answer");
-        assertThat(isRead(second)).isTrue();
-        second.finishAndReleaseAll();
+        first.pacer.endTurn();
+        assertThat(second.isRead()).isTrue();
+        second.pacer.endTurn();
         assertThat(budget.used()).isZero();
     }
 
     @Test
     void stalledBody_losesItsTurn() {
-        EmbeddedChannel stalled = announce(BODY_BYTES);
-        EmbeddedChannel next = announce(BODY_BYTES);
-        stalled.advanceTimeBy(1, TimeUnit.SECONDS);
-        assertThat(isRead(stalled)).isTrue();
-        assertThat(isRead(next)).isTrue();
+        Body stalled = new Body();
+        Body next = new Body();
+        assertThat(stalled.isRead()).isTrue();
+
+        stalled.channel.advanceTimeBy(1, TimeUnit.SECONDS);
+
+        assertThat(stalled.isRead()).isTrue();
+        assertThat(next.isRead()).isTrue();
     }
 
     @Test
     void refusal_sparesABodyThatIsCompleteAlready() {
-        announce(BODY_BYTES);
-        EmbeddedChannel complete = announce(BODY_BYTES);
-        EmbeddedChannel waiting = announce(BODY_BYTES);
-        send(complete, "a".repeat(BODY_BYTES));
+        new Body();
+        Body complete = new Body();
+        Body waiting = new Body();
+        complete.pacer.onBody(true);
         budget.close(KvException.tooManyRequests());
-        complete.runPendingTasks();
+        complete.channel.runPendingTasks();
         assertThat(refused).isZero();
-        waiting.runPendingTasks();
+        waiting.channel.runPendingTasks();
         assertThat(refused).isOne();
     }
 }

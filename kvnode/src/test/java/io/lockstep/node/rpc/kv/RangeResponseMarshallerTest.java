@@ -7,7 +7,7 @@ import io.grpc.Drainable;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.node.rpc.EncodedRangeResponse;
+import io.lockstep.node.rpc.response.EncodedRangeResponse;
 import io.lockstep.node.state.mvcc.RangeResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -14,20 +14,20 @@ import io.lockstep.api.RangeStreamResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.FakeNode;
-import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.RpcMethodTable;
-import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.TestLimits;
-import io.lockstep.node.rpc.intake.CallAdmissionChecks;
+import io.lockstep.node.rpc.caller.Caller;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
+import io.lockstep.node.rpc.response.ResponseMemory;
+import io.lockstep.node.serve.watch.EncodedEvents;
 import io.lockstep.node.state.apply.ChangingState;
 import io.lockstep.node.state.mvcc.ReadView;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,7 @@ class RangeStreamServiceTest {
     @AutoClose
     private final FakeNode node = new FakeNode();
 
-    private final ResponseMemory memory = new ResponseMemory(node.services(), LIMITS);
+    private final ResponseMemory memory = TestCalls.memory(LIMITS, node.admission);
     private final List<Client> clients = new ArrayList<>();
     private ChangingState state;
     private RpcMethodTable table;
@@ -92,17 +92,16 @@ class RangeStreamServiceTest {
         @SuppressWarnings("unchecked")
         Client(RangeRequest.Builder request, int allowed, String... headers) {
             String name = KVGrpc.getRangeStreamMethod().getFullMethodName();
-            var rpc = (StreamRpc<RangeRequest, RangeStreamResponse>) table.findStream(name);
+            var rpc = (StreamRpc<RangeRequest, RangeStreamResponse>) TestCalls.rpc(table, name);
             Metadata metadata = new Metadata();
             for (int i = 0; i < headers.length; i += 2) {
                 metadata.put(Metadata.Key.of(headers[i], Metadata.ASCII_STRING_MARSHALLER), headers[i + 1]);
             }
-            RpcCall opened = RpcCall.beginStream();
-            opened.setReservation(memory.open(null, 1));
-            new CallAdmissionChecks(node, node, FakeNode.CLUSTER_ID, () -> false).open(name, metadata, opened);
-            RpcMetrics.ForMethod metrics = new RpcMetrics(new PrometheusRegistry()).of(rpc.method());
+            Caller caller = Caller.LOCAL.with(
+                    metadata, FakeNode.CLUSTER_ID, node.services().status().site());
+            RpcCall opened = TestCalls.withMemory(caller, memory.open(null, 1));
             this.allowed = allowed;
-            this.call = new StreamCall<>(this, rpc, metrics, opened, false, TimeUnit.HOURS.toNanos(1));
+            this.call = new StreamCall<>(this, name, opened, TimeUnit.HOURS.toNanos(1));
             this.listener = rpc.handler().open(call);
             clients.add(this);
             try {
@@ -117,8 +116,11 @@ class RangeStreamServiceTest {
             listener.onReady();
         }
 
+        /** Does what the port does at the end of a stream. */
         void leave() {
-            call.onTransportClosed();
+            call.opened().cancel();
+            call.opened().reservation().close();
+            call.close(Status.CANCELLED);
             listener.onEnd();
         }
 
@@ -128,7 +130,7 @@ class RangeStreamServiceTest {
         }
 
         @Override
-        public void send(RangeStreamResponse answer) {
+        public void send(RangeStreamResponse answer, List<EncodedEvents> events) {
             chunks.add(answer.getRangeResponse());
         }
 

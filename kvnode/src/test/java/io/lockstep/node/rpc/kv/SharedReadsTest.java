@@ -10,12 +10,13 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.AccessRule;
-import io.lockstep.node.rpc.FairExecutor;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.limit.FairExecutor;
 import io.lockstep.node.state.apply.ChangingState;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.net.InetSocketAddress;
@@ -141,7 +142,7 @@ class SharedReadsTest {
     @Test
     void modestClient_overtakesTheScansOfAGreedyOne() {
         var greedy = Stream.generate(() -> read(new Scan())).limit(100).toList();
-        var modest = read(scan, call -> call.setClient(InetSocketAddress.createUnresolved("modest", 1)));
+        var modest = reads.ofKeys(TestCalls.from(InetSocketAddress.createUnresolved("modest", 1), null), scan);
         while (!modest.isDone()) {
             pool.remove().run();
         }

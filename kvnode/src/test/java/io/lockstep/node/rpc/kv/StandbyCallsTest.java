@@ -21,6 +21,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMethodTable;
+import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
@@ -71,7 +72,7 @@ class StandbyCallsTest {
     private CompletableFuture<?> call(String method, Message request) {
         RpcCall call = RpcCall.begin(TimeUnit.SECONDS.toNanos(5), TimeUnit.SECONDS.toNanos(7));
         @SuppressWarnings("unchecked") // The request is of the method's type.
-        UnaryRpc<Message, ?> rpc = (UnaryRpc<Message, ?>) table.find(method);
+        UnaryRpc<Message, ?> rpc = (UnaryRpc<Message, ?>) TestCalls.unary(table, method);
         try {
             return rpc.handle(request, call);
         } catch (RuntimeException e) {

@@ -8,19 +8,21 @@ import io.grpc.Status;
 import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.api.election.LeaderRequest;
 import io.lockstep.api.election.LeaderResponse;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.FakeNode;
-import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMethodTable;
-import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.TestLimits;
+import io.lockstep.node.rpc.caller.Caller;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
+import io.lockstep.node.rpc.response.ResponseMemory;
+import io.lockstep.node.serve.watch.EncodedEvents;
 import io.lockstep.node.state.apply.ChangingState;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,8 +39,8 @@ class ElectionCrowdTest {
     private static final ByteString NAME = ByteString.copyFromUtf8("e");
 
     private final FakeNode node = new FakeNode();
-    private final RpcMetrics metrics = new RpcMetrics(new PrometheusRegistry());
-    private final ResponseMemory memory = new ResponseMemory(node.services(), TestLimits.DEFAULTS);
+
+    private final ResponseMemory memory = TestCalls.memory(TestLimits.DEFAULTS, node.admission);
     private ChangingState state;
     private RpcMethodTable table;
 
@@ -67,12 +69,9 @@ class ElectionCrowdTest {
         @SuppressWarnings("unchecked")
         Observer(ByteString name) {
             var rpc = (StreamRpc<LeaderRequest, LeaderResponse>)
-                    table.findStream(ElectionGrpc.getObserveMethod().getFullMethodName());
-            RpcCall opened = RpcCall.beginStream();
-            opened.setReservation(memory.open(null, 1));
-            listener = rpc.handler()
-                    .open(new StreamCall<>(
-                            this, rpc, metrics.of(rpc.method()), opened, false, TimeUnit.HOURS.toNanos(1)));
+                    TestCalls.rpc(table, ElectionGrpc.getObserveMethod().getFullMethodName());
+            RpcCall opened = TestCalls.withMemory(Caller.LOCAL, memory.open(null, 1));
+            listener = rpc.handler().open(new StreamCall<>(this, rpc.name(), opened, TimeUnit.HOURS.toNanos(1)));
             listener.onRequest(LeaderRequest.newBuilder().setName(name).build());
         }
 
@@ -89,7 +88,7 @@ class ElectionCrowdTest {
         }
 
         @Override
-        public void send(LeaderResponse answer) {
+        public void send(LeaderResponse answer, List<EncodedEvents> events) {
             seen.add(answer.getKv().getValue().toStringUtf8());
         }
 
@@ -103,7 +102,7 @@ class ElectionCrowdTest {
     void largeValue_waitsForMemory_andHoldsItUntilItIsRead() {
         String large = "v".repeat(100_000);
         ResponseMemory.Reservation others = memory.open(null, 1);
-        others.sendingChunk(RpcCall.beginStream(), TestLimits.DEFAULTS.calls().maxAnswerBytes());
+        others.sendingChunk(ClientId.at(null), TestLimits.DEFAULTS.calls().maxAnswerBytes());
         Observer observer = new Observer();
         observer.allowed = 2;
         state.put("e/1", "small");

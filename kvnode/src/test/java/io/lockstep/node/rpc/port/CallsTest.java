@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -18,7 +17,6 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
@@ -26,9 +24,7 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.rpc.intake.CallAdmissionChecks;
 import io.lockstep.node.state.apply.CommandResult;
-import io.lockstep.proto.history.RevisionAtRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -179,20 +175,6 @@ class CallsTest {
         assertThat(kv.range(local).getCount()).isZero();
         port.node.leader = 5;
         assertThat(with("hasleader", "true").range(local).getCount()).isZero();
-    }
-
-    @Test
-    void learner_admitsTheLaterCallsOfAStaleCommand() {
-        port.node.learner = true;
-        CallAdmissionChecks checks = new CallAdmissionChecks(port.node, port.node, 1, () -> false);
-        for (Message request : List.of(
-                GET.toBuilder().setRevision(1).setMinRevision(1).build(),
-                LeaseTimeToLiveRequest.newBuilder().setMinRevision(1).build(),
-                RevisionAtRequest.newBuilder().setSerializable(true).build())) {
-            checks.check(request);
-            assertThatThrownBy(() -> checks.check(request.getDefaultInstanceForType()))
-                    .hasMessageContaining("learner");
-        }
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -82,7 +83,7 @@ final class ContractPort implements AutoCloseable {
             new UnaryRpc<>(KVGrpc.getRangeMethod(), KEYS, json("kv/range"), this::serve),
             new StreamRpc<>(MaintenanceGrpc.getSnapshotMethod(), KEYS, json("maintenance/snapshot"), 1, Snapshot::new),
             new StreamRpc<>(WatchGrpc.getWatchMethod(), KEYS, json("watch"), 1, call -> new Watch()),
-            echo.table().findStream(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName()));
+            TestCalls.rpc(echo.table(), LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName()));
     private final EventLoopGroup clientLoop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<ContractCall> calls = new ArrayList<>();
     private final AtomicInteger skippedDays = new AtomicInteger();

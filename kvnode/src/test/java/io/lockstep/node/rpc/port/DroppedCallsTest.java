@@ -16,9 +16,9 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Settings;
 import java.io.IOException;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +55,8 @@ class DroppedCallsTest {
 
     private static RawHttp2.Answer afterTheTimeForReading(TestPort port, RawHttp2 client) throws IOException {
         client.await(Http2FrameTypes.DATA);
-        port.port.onTick(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+        client.ping().await(Http2FrameTypes.PING);
+        port.skip(Duration.ofHours(1));
         return client.answer(1);
     }
 

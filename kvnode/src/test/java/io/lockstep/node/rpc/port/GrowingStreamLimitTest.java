@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 /** One connection to a member that allows any number of streams, as etcd does. */
 @Tag("full")
 class GrowingStreamLimitTest {
-    private static final int CALLS = GrowingStreamLimit.FIRST + 100;
+    private static final int FIRST_LIMIT = 8_192;
+    private static final int CALLS = FIRST_LIMIT + 100;
     private static final RpcLimits LIMITS = new RpcLimits(
             new RpcLimits.Requests(1 << 20, 128, Duration.ofHours(1)),
             TestPort.LIMITS.reads(),
@@ -64,11 +65,11 @@ class GrowingStreamLimitTest {
         for (int i = 0; i < CALLS; i++) {
             KVGrpc.newFutureStub(port.channel()).put(PutRequest.getDefaultInstance());
         }
-        awaitCount(puts, GrowingStreamLimit.FIRST - 1);
+        awaitCount(puts, FIRST_LIMIT - 1);
         renewals.sendMessage(LeaseKeepAliveRequest.getDefaultInstance());
 
         awaitCount(keepAlives, 2);
-        assertThat(puts).hasValue(GrowingStreamLimit.FIRST - 1);
+        assertThat(puts).hasValue(FIRST_LIMIT - 1);
     }
 
     @Test

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.DropReason;
+import io.lockstep.node.base.admission.SlowClients;
 import io.lockstep.node.base.admission.TestAdmission;
+import io.lockstep.node.rpc.TestCalls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -21,9 +23,9 @@ class IncompleteFrameLimitTest {
     /** Three frames always fit, and four while they keep arriving. */
     private static final int DIRECT_BYTES = 8 * FRAME_BYTES;
 
-    private long nowNanos;
     private final AdmissionControl admission = TestAdmission.control();
-    private final IncompleteFrameLimit limit = new IncompleteFrameLimit(DIRECT_BYTES, () -> nowNanos, admission);
+    private final SlowClients slowClients = TestCalls.slowClients(admission);
+    private final IncompleteFrameLimit limit = new IncompleteFrameLimit(DIRECT_BYTES, slowClients);
     private final UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(true);
     private final List<EmbeddedChannel> connections = new ArrayList<>();
 
@@ -50,8 +52,9 @@ class IncompleteFrameLimitTest {
     }
 
     private void tickAfterSilence() {
-        nowNanos += IncompleteFrameLimit.SILENCE_NANOS + 1;
-        limit.onTick();
+        for (int tick = 0; tick <= 20; tick++) {
+            slowClients.onTick(tick * SlowClients.TICK.toNanos());
+        }
     }
 
     private List<Integer> closed() {
@@ -74,7 +77,7 @@ class IncompleteFrameLimitTest {
     @Test
     void silentConnections_keepOnlyTheirShare() {
         connectAndSend(4, MOST_BYTES);
-        limit.onTick();
+        slowClients.onTick(0);
         assertThat(closed()).isEmpty();
 
         tickAfterSilence();

@@ -26,6 +26,8 @@ import java.util.Map;
 
 /** A gRPC client for tests that choose every frame. Frames leave together, when it is flushed or starts to read. */
 final class RawHttp2 implements AutoCloseable {
+    private static final int PREFIX_BYTES = 5;
+
     private final Socket socket;
     private final DataOutputStream out;
     private final DataInputStream in;
@@ -49,7 +51,7 @@ final class RawHttp2 implements AutoCloseable {
         }
 
         ByteString message() {
-            return data.substring(GrpcConnection.PREFIX_BYTES);
+            return data.substring(PREFIX_BYTES);
         }
     }
 
@@ -79,7 +81,7 @@ final class RawHttp2 implements AutoCloseable {
     /** With gRPC's prefix. */
     static byte[] framed(Message message) {
         byte[] bytes = message.toByteArray();
-        return ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES + bytes.length)
+        return ByteBuffer.allocate(PREFIX_BYTES + bytes.length)
                 .put((byte) 0)
                 .putInt(bytes.length)
                 .put(bytes)

@@ -25,6 +25,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.SecurityLog;
+import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.rpc.auth.JwtKeys;
 import io.lockstep.node.rpc.auth.JwtTokens;
@@ -136,7 +137,7 @@ final class SecurityEventsTest {
         SecurityLog events = new SecurityLog();
         RpcCall call = RpcCall.beginStream();
         for (int i = 0; i < 10_000; i++) {
-            call.setClient(InetSocketAddress.createUnresolved("host" + i % 500, 1));
+            call = TestCalls.from(InetSocketAddress.createUnresolved("host" + i % 500, 1), null);
             events.logInFailed("ann", call, "wrong");
             events.denied("", call, "Put", "no token");
         }

@@ -77,7 +77,8 @@ class SlowRequestsTest {
     @Test
     void request_onASilentConnection_timesOut() throws IOException {
         begin(1);
-        port.port.onTick(sync() + TIMEOUT.toNanos());
+        sync();
+        port.skip(TIMEOUT);
 
         assertThat(client.answer(1).fields).containsEntry("grpc-message", KvError.TIMEOUT.text());
         assertThat(port.node.admission.dropCount(DropReason.SLOW_REQUEST)).isOne();
@@ -118,7 +119,8 @@ class SlowRequestsTest {
 
     /** Ticks when the open calls are older than the timeout, but their connection's last data is not. Returns that time. */
     private long trickleUntilTheTimeout() throws IOException {
-        long tickNanos = sync() + TIMEOUT.toNanos();
+        port.port.onTick(sync());
+        long tickNanos = System.nanoTime() + TIMEOUT.toNanos();
         begin(1);
         sync();
         port.port.onTick(tickNanos);

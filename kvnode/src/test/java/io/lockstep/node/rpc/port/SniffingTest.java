@@ -1,7 +1,6 @@
 package io.lockstep.node.rpc.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.rpc.http.HttpLimits;
@@ -44,11 +43,6 @@ class SniffingTest {
     @AfterEach
     void stop() {
         port.close();
-    }
-
-    @Test
-    void grpc_thisVersion_isTheOneWeKnow() {
-        assertThatCode(GrpcProtocolNegotiation::requireKnownGrpc).doesNotThrowAnyException();
     }
 
     @Test

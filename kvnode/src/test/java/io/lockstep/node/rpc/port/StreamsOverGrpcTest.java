@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -260,7 +259,7 @@ class StreamsOverGrpcTest {
         asking.send(id(1));
         Awaitility.await().until(() -> asking.answers.size() == 1);
 
-        started.port.onTick(System.nanoTime() + TimeUnit.SECONDS.toNanos(61));
+        started.skip(Duration.ofSeconds(61));
 
         Awaitility.await().until(() -> silent.stream().allMatch(client -> client.status != null));
         assertThat(silent.get(0).status.getDescription()).isEqualTo("etcdserver: request timed out");

@@ -144,6 +144,12 @@ public final class TestPort implements AutoCloseable {
         return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
+    /** Lets the port see its clients now, and then once more as if this much time had passed. */
+    void skip(Duration time) {
+        port.onTick(System.nanoTime());
+        port.onTick(System.nanoTime() + time.toNanos());
+    }
+
     /** One without labels. */
     public double metric(String name) throws Exception {
         return get("/metrics")

@@ -8,6 +8,7 @@ import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.base.tls.PemFiles;
 import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.base.tls.TlsRules;
+import io.lockstep.node.rpc.TestCalls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -38,7 +39,7 @@ class TlsConnectionInitializerTest {
     private final ConnectingClients connecting = new ConnectingClients();
     private final TlsHandshakeQueue queue = new TlsHandshakeQueue(TIMEOUT, new TlsHandshakeFailureLog(line -> {}, 0));
     private final IncompleteFrameLimit frames =
-            new IncompleteFrameLimit(1 << 20, System::nanoTime, TestAdmission.control());
+            new IncompleteFrameLimit(1 << 20, TestCalls.slowClients(TestAdmission.control()));
 
     @Test
     void clients_thatWaitToBeAccepted_areACrowd(@TempDir Path folder) throws Exception {

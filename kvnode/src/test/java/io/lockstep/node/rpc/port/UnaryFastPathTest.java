@@ -191,7 +191,7 @@ class UnaryFastPathTest {
             long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
             Throwable end = catchThrowable(() -> {
                 for (int stream = 1; System.nanoTime() < endNanos; ) {
-                    for (int call = 0; call < 2 * SocketBacklog.CROWD; call++, stream += 2) {
+                    for (int call = 0; call < 512; call++, stream += 2) {
                         client.headers(stream, headers).data(stream, RawHttp2.framed(put(2)), true);
                     }
                     outcomes.add(

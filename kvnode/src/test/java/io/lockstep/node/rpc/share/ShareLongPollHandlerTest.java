@@ -12,6 +12,7 @@ import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.SharedPrefixWaiters;
+import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
@@ -117,7 +118,7 @@ class ShareLongPollHandlerTest {
 
     @SuppressWarnings("unchecked")
     private <Q extends Message, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, RpcCall call) {
-        return ((UnaryRpc<Q, R>) table.find(method.getFullMethodName())).handle(request, call);
+        return ((UnaryRpc<Q, R>) TestCalls.unary(table, method.getFullMethodName())).handle(request, call);
     }
 
     /** Takes all that there is, and starts the pull that follows. */

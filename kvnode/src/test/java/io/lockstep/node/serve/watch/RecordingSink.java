@@ -10,9 +10,13 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** A client that records all responses, and accepts only as many as the test allows. */
 final class RecordingSink implements WatchResponseSink, ResponseBacklog {
+    /** After this long without progress, a stream may be reset for the sake of others. */
+    static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     record Answer(WatchResponse response, long revision) {}
 
     final List<Answer> answers = new ArrayList<>();
@@ -75,7 +79,7 @@ final class RecordingSink implements WatchResponseSink, ResponseBacklog {
     }
 
     @Override
-    public long sentBytes() {
+    public long progress() {
         return sentBytes;
     }
 

@@ -93,7 +93,7 @@ class WatchCoreSimulationTest {
     }
 
     private void tick() {
-        nowNanos += EventBudget.STALL_NANOS / 2;
+        nowNanos += RecordingSink.STALL_NANOS / 2;
         core.tick(nowNanos);
         for (Client client : List.copyOf(clients)) {
             if (client.sink.discarded) {

@@ -108,12 +108,12 @@ class WatchCrowdTest {
 
         core.tick(0);
         slow.sentBytes++;
-        core.tick(EventBudget.STALL_NANOS);
+        core.tick(RecordingSink.STALL_NANOS);
         assertThat(slow.discarded).isFalse();
         assertThat(large.of(0)).isEmpty();
         assertThat(core.nextCatchUp()).isNull();
 
-        core.tick(2 * EventBudget.STALL_NANOS);
+        core.tick(2 * RecordingSink.STALL_NANOS);
         assertThat(slow.discarded).isTrue();
         catchUp();
         assertThat(large.of(0)).hasSize(500);
@@ -127,7 +127,7 @@ class WatchCrowdTest {
         deleteKeys("a", 500);
 
         core.tick(0);
-        core.tick(10 * EventBudget.STALL_NANOS);
+        core.tick(10 * RecordingSink.STALL_NANOS);
 
         assertThat(stalled.discarded).isFalse();
     }

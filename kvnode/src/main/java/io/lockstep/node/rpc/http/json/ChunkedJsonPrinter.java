@@ -7,6 +7,7 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WireFormat;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * message. Short messages are printed by that method. Long ones are traversed field by field, which relies on their
  * fields being serialised in the order of their numbers. Only one thread may call at a time.
  */
-public final class ChunkedJsonPrinter implements AutoCloseable {
+public final class ChunkedJsonPrinter {
     private static final int PIECE_CHARS = 256 << 10;
 
     /** A message above this size is traversed instead of being parsed as a whole. */
@@ -41,7 +42,6 @@ public final class ChunkedJsonPrinter implements AutoCloseable {
         }
     }
 
-    private final SpilledResponse response;
     private final boolean strict;
     private final CodedInputStream in;
     private final Deque<Level> levels = new ArrayDeque<>();
@@ -52,24 +52,27 @@ public final class ChunkedJsonPrinter implements AutoCloseable {
      */
     public ChunkedJsonPrinter(SpilledResponse response, Message prototype, boolean strict) {
         this.strict = strict;
-        this.response = response;
+
         this.in = CodedInputStream.newInstance(Channels.newInputStream(response), SHORT_BYTES);
         levels.push(new Level(prototype, 0));
     }
 
-    int sizeBytes() {
-        return response.sizeBytes();
+    public boolean hasNext() {
+        return !levels.isEmpty();
     }
 
-    /** Returns the next piece, or null at the end. */
-    @Nullable
-    String next() throws IOException {
-        while (!levels.isEmpty() && text.length() < PIECE_CHARS) {
-            step(levels.element());
+    /** Returns the next piece, which is not empty. */
+    public String next() {
+        try {
+            while (hasNext() && text.length() < PIECE_CHARS) {
+                step(levels.element());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         String piece = text.toString();
         text.setLength(0);
-        return piece.isEmpty() ? null : piece;
+        return piece;
     }
 
     private void step(Level level) throws IOException {
@@ -144,11 +147,5 @@ public final class ChunkedJsonPrinter implements AutoCloseable {
                 .build());
         int bracket = field.isRepeated() ? 1 : 0;
         text.append(json, field.getName().length() + "{\"\":".length() + bracket, json.length() - 1 - bracket);
-    }
-
-    /** Deletes the answer's file. */
-    @Override
-    public void close() {
-        response.close();
     }
 }

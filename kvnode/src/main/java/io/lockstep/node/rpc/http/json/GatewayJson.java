@@ -9,9 +9,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import io.grpc.Status;
 import io.lockstep.api.mvcc.Event;
-import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
@@ -43,18 +41,16 @@ public final class GatewayJson {
      * Reads a request from JSON.
      *
      * @param prototype the default instance of the method's request type
-     * @throws Unreadable with a message that says what is wrong, but never quotes the body
+     * @throws ErrorMapping.Unreadable with a message that says what is wrong, but never quotes the body
      */
-    public static <Q extends Message> Q parse(ByteString body, Message prototype, int maxBytes) {
+    public static Message parse(ByteString body, Message prototype, int maxBytes) {
         Message.Builder request = prototype.newBuilderForType();
         JsonRequestParser.merge(body, request);
         Message built = request.build();
         if (built.getSerializedSize() > maxBytes) {
-            throw new Unreadable(ErrorMapping.messageTooLarge(built.getSerializedSize(), maxBytes));
+            throw new ErrorMapping.Unreadable(ErrorMapping.messageTooLarge(built.getSerializedSize(), maxBytes));
         }
-        @SuppressWarnings("unchecked") // The prototype has the request type.
-        Q typed = (Q) built;
-        return typed;
+        return built;
     }
 
     public static String print(MessageOrBuilder answer) {
@@ -104,25 +100,7 @@ public final class GatewayJson {
         try {
             metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
         } catch (IllegalArgumentException e) {
-            throw new Unreadable(
-                    ErrorMapping.unreadable("header " + METADATA_PREFIX + name + " is not valid metadata"));
-        }
-    }
-
-    public static Status status(Throwable failure, String method) {
-        Throwable cause = KvException.causeOf(failure);
-        return cause instanceof Unreadable unreadable ? unreadable.status : ErrorMapping.toStatus(cause, method);
-    }
-
-    /** Thrown if a body or header can't be parsed. */
-    public static final class Unreadable extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        private final transient Status status;
-
-        public Unreadable(Status status) {
-            super(status.getDescription(), null, false, false);
-            this.status = status;
+            throw new ErrorMapping.Unreadable("header " + METADATA_PREFIX + name + " is not valid metadata");
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.http.json;
 
-import io.grpc.Status;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.concurrent.TimeUnit;
@@ -37,23 +36,15 @@ public final class GrpcTimeout {
         return unit.toNanos(Long.parseLong(form.group(1)));
     }
 
-    /** @throws GatewayJson.Unreadable with etcd's error text, if the header is malformed */
+    /** @throws ErrorMapping.Unreadable with etcd's error text, if the header is malformed */
     static void check(HttpHeaders headers) {
         String text = text(headers);
         if (!text.isEmpty() && !FORM.matcher(text).matches()) {
-            throw new GatewayJson.Unreadable(ErrorMapping.unreadable("invalid grpc-timeout: " + text));
+            throw new ErrorMapping.Unreadable("invalid grpc-timeout: " + text);
         }
     }
 
     private static String text(HttpHeaders headers) {
         return headers.get("grpc-timeout", "");
-    }
-
-    /**
-     * Returns the status for a failed call. UNAVAILABLE becomes DEADLINE_EXCEEDED if the client's own timeout has
-     * passed.
-     */
-    public static Status status(Status failure, boolean isOver) {
-        return isOver && failure.getCode() == Status.Code.UNAVAILABLE ? ErrorMapping.deadlineExceeded() : failure;
     }
 }

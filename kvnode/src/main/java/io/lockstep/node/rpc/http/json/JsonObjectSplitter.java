@@ -28,7 +28,7 @@ public final class JsonObjectSplitter {
      * Reads up to the end of the next object.
      *
      * @return null if the bytes run out first; the incomplete object is kept for the next call
-     * @throws GatewayJson.Unreadable if the input is not an object, or the object is too large
+     * @throws ErrorMapping.Unreadable if the input is not an object, or the object is too large
      */
     public @Nullable ByteString next(ByteBuf bytes) {
         while (bytes.isReadable()) {
@@ -37,11 +37,10 @@ public final class JsonObjectSplitter {
                 continue;
             }
             if (depth == 0 && b != '{') {
-                throw new GatewayJson.Unreadable(
-                        ErrorMapping.unreadable("the body must be a sequence of JSON objects"));
+                throw new ErrorMapping.Unreadable("the body must be a sequence of JSON objects");
             }
             if (++objectBytes > maxObjectBytes) {
-                throw new GatewayJson.Unreadable(ErrorMapping.messageTooLarge(objectBytes, maxObjectBytes));
+                throw new ErrorMapping.Unreadable(ErrorMapping.messageTooLarge(objectBytes, maxObjectBytes));
             }
             object.write(b);
             if (endsObject(b)) {
@@ -54,9 +53,9 @@ public final class JsonObjectSplitter {
         return null;
     }
 
-    /** Whether the bytes so far end within an object. */
-    public boolean isWithinObject() {
-        return depth > 0;
+    /** Returns the size of the incomplete object; 0 between objects. */
+    public int heldBytes() {
+        return objectBytes;
     }
 
     private boolean endsObject(byte b) {

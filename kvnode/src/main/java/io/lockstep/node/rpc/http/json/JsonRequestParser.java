@@ -65,7 +65,7 @@ final class JsonRequestParser {
     /**
      * Reads the first object of the body. An empty body is an empty request.
      *
-     * @throws GatewayJson.Unreadable with the position in the JSON and what was expected, but never what was found
+     * @throws ErrorMapping.Unreadable with the position in the JSON and what was expected, but never what was found
      */
     static void merge(ByteString body, Message.Builder request) {
         JsonRequestParser parser =
@@ -81,9 +81,9 @@ final class JsonRequestParser {
         }
     }
 
-    private static GatewayJson.Unreadable unreadable(Message.Builder request, String why) {
-        return new GatewayJson.Unreadable(ErrorMapping.unreadable(
-                "the body is not a " + request.getDescriptorForType().getName() + " in JSON: " + why));
+    private static ErrorMapping.Unreadable unreadable(Message.Builder request, String why) {
+        return new ErrorMapping.Unreadable(
+                "the body is not a " + request.getDescriptorForType().getName() + " in JSON: " + why);
     }
 
     private boolean isEmpty() throws IOException {

@@ -47,14 +47,6 @@ public final class GatewayErrors {
         return status.getDescription() == null ? "" : status.getDescription();
     }
 
-    static HttpEndpointResponse notFound() {
-        return HttpEndpointResponse.text(HttpResponseStatus.NOT_FOUND, "Not Found\n");
-    }
-
-    static HttpEndpointResponse onlyPost() {
-        return HttpEndpointResponse.text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n");
-    }
-
     public static HttpResponseStatus httpStatus(Status.Code code) {
         return switch (code) {
             case OK -> HttpResponseStatus.OK;

@@ -5,6 +5,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Answers the HTTP requests for a path. Must not block. */
 @FunctionalInterface
-public interface HttpEndpoint {
+interface HttpEndpoint {
     CompletableFuture<HttpEndpointResponse> answer(BufferedHttpRequest request, RpcCall call);
 }

@@ -1,27 +1,13 @@
 package io.lockstep.node.rpc.http.page;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.rpc.http.json.ChunkedJsonSender;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/**
- * An HTTP response. The content length and the CORS headers are added when it is sent.
- *
- * @param pieces sends a body that is too large for memory; null if {@code body} holds it
- */
-public record HttpEndpointResponse(
-        HttpResponseStatus status,
-        Map<String, String> headers,
-        ByteString body,
-        @Nullable ChunkedJsonSender pieces) {
+/** A whole HTTP response. The content length and the CORS headers are added when it is sent. */
+public record HttpEndpointResponse(HttpResponseStatus status, Map<String, String> headers, ByteString body) {
     private static final String CONTENT_TYPE = "content-type";
-
-    HttpEndpointResponse(HttpResponseStatus status, Map<String, String> headers, ByteString body) {
-        this(status, headers, body, null);
-    }
 
     static HttpEndpointResponse json(HttpResponseStatus status, String body) {
         return new HttpEndpointResponse(
@@ -33,15 +19,6 @@ public record HttpEndpointResponse(
                 status,
                 Map.of(CONTENT_TYPE, "text/plain; charset=utf-8", "x-content-type-options", "nosniff"),
                 ByteString.copyFromUtf8(body));
-    }
-
-    static HttpEndpointResponse empty(HttpResponseStatus status) {
-        return new HttpEndpointResponse(status, Map.of(), ByteString.EMPTY);
-    }
-
-    static HttpEndpointResponse movedTo(String uri) {
-        return new HttpEndpointResponse(
-                HttpResponseStatus.MOVED_PERMANENTLY, Map.of("location", uri), ByteString.EMPTY);
     }
 
     public static HttpEndpointResponse notFound() {

@@ -13,14 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/** Routes each HTTP request to the endpoint for its path. */
-public final class HttpRouter implements HttpEndpoint {
-    private final GatewayRoutes gateway;
+/** Routes the request for a page to the endpoint for its path. */
+public final class HttpRouter {
+
     private final Map<String, HttpEndpoint> endpoints;
     private final HttpEndpoint logLevel;
 
-    public HttpRouter(NodeServices services, GatewayRoutes gateway, Executor pool) {
-        this.gateway = gateway;
+    public HttpRouter(NodeServices services, Executor pool) {
+
         HealthEndpoints health = new HealthEndpoints(services);
         logLevel = new LogLevelEndpoint(services);
         SiteRoleEndpoints role = new SiteRoleEndpoints(services);
@@ -58,19 +58,7 @@ public final class HttpRouter implements HttpEndpoint {
                 .toList();
     }
 
-    @Override
     public CompletableFuture<HttpEndpointResponse> answer(BufferedHttpRequest request, RpcCall call) {
-        if (request.method().equals(HttpMethod.OPTIONS)) {
-            // This is a browser's CORS preflight request. The CORS headers that it needs are added to every answer.
-            return CompletableFuture.completedFuture(HttpEndpointResponse.empty(HttpResponseStatus.OK));
-        }
-        String cleanUri = request.target().cleanUri();
-        if (cleanUri != null) {
-            return CompletableFuture.completedFuture(HttpEndpointResponse.movedTo(cleanUri));
-        }
-        if (GatewayRoutes.owns(request.path())) {
-            return gateway.answer(request, call);
-        }
         if (request.path().equals(LogLevelEndpoint.PATH)) {
             return logLevel.answer(request, call);
         }

@@ -5,12 +5,14 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.MemberMaintenance;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.access.SecurityEventReporter;
 import io.lockstep.node.rpc.auth.Credentials;
+import io.lockstep.node.rpc.caller.Caller;
 import io.lockstep.node.rpc.http.json.GatewayJson;
 import io.lockstep.proto.text.ShellQuoting;
 import io.netty.handler.codec.http.HttpMethod;
@@ -43,15 +45,22 @@ final class LogLevelEndpoint implements HttpEndpoint {
         if (!request.method().equals(HttpMethod.PUT)) {
             return CompletableFuture.completedFuture(HttpEndpointResponse.only(HttpMethod.PUT));
         }
-        return CompletableFuture.completedFuture(request.headers())
-                .thenCompose(headers -> {
-                    call.setCredentials(Credentials.NONE.withTokenOf(GatewayJson.metadata(headers)));
-                    return authorization.admitOperator(
-                            call, () -> CompletableFuture.completedFuture(set(request, call)));
-                })
+        RpcCall operator;
+        try {
+            Credentials token = Credentials.NONE.withTokenOf(GatewayJson.metadata(request.headers()));
+            operator = new RpcCall(
+                    Caller.at(call.client(), token),
+                    RpcCall.Support.NONE,
+                    Long.MAX_VALUE,
+                    call.deadlineNanos() - System.nanoTime());
+        } catch (ErrorMapping.Unreadable header) {
+            return CompletableFuture.completedFuture(GatewayErrors.answer(header.getStatus()));
+        }
+        return authorization
+                .admitOperator(operator, () -> CompletableFuture.completedFuture(set(request, operator)))
                 .exceptionally(failure -> {
-                    events.onFailure(PATH, call, failure);
-                    return GatewayErrors.answer(GatewayJson.status(failure, PATH));
+                    events.onFailure(PATH, operator, failure);
+                    return GatewayErrors.answer(ErrorMapping.toStatus(failure, PATH));
                 });
     }
 

@@ -62,9 +62,9 @@ class ChunkedJsonPrinterTest {
                                         : HEADER)
                         .build();
                 ResponseSpillFile file = ResponseSpillFile.create(temp.resolve("answer"), bytes -> {});
-                try (ChunkedJsonPrinter json = new ChunkedJsonPrinter(
-                        view.write(txn, HEADER, file), TxnResponse.getDefaultInstance(), strict)) {
-                    assertThat(text(json)).isEqualTo(GatewayJson.print(whole));
+                try (SpilledResponse spilled = view.write(txn, HEADER, file)) {
+                    assertThat(text(new ChunkedJsonPrinter(spilled, TxnResponse.getDefaultInstance(), strict)))
+                            .isEqualTo(GatewayJson.print(whole));
                 }
                 view.close();
             }
@@ -79,16 +79,15 @@ class ChunkedJsonPrinterTest {
                 .addKeys(ByteString.copyFromUtf8("b"))
                 .build();
         ResponseSpillFile file = ResponseSpillFile.create(temp.resolve("answer"), bytes -> {});
-        try (var json =
-                new ChunkedJsonPrinter(SpilledResponse.ofParts(file, parts -> parts.accept(whole)), whole, false)) {
-            assertThat(text(json)).isEqualTo(GatewayJson.print(whole));
+        try (SpilledResponse spilled = SpilledResponse.ofParts(file, parts -> parts.accept(whole))) {
+            assertThat(text(new ChunkedJsonPrinter(spilled, whole, false))).isEqualTo(GatewayJson.print(whole));
         }
     }
 
-    private static String text(ChunkedJsonPrinter json) throws IOException {
+    private static String text(ChunkedJsonPrinter json) {
         StringBuilder text = new StringBuilder();
-        for (String piece = json.next(); piece != null; piece = json.next()) {
-            text.append(piece);
+        while (json.hasNext()) {
+            text.append(json.next());
         }
         return text.toString();
     }

@@ -8,6 +8,7 @@ import io.lockstep.api.AuthRoleGrantPermissionRequest;
 import io.lockstep.api.MemberAddRequest;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.WatchRequest;
+import io.lockstep.node.rpc.ErrorMapping;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +50,7 @@ public final class JsonFuzzTest {
             Message request;
             try {
                 request = GatewayJson.parse(ByteString.copyFrom(input), prototype, MAX_BYTES);
-            } catch (GatewayJson.Unreadable refused) {
+            } catch (ErrorMapping.Unreadable refused) {
                 continue;
             }
             Message again =
@@ -69,7 +70,7 @@ public final class JsonFuzzTest {
                     found.add(object);
                 }
             }
-        } catch (GatewayJson.Unreadable refused) {
+        } catch (ErrorMapping.Unreadable refused) {
             found.add(ByteString.EMPTY);
         }
         return found;

@@ -12,6 +12,7 @@ import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.node.serve.propose.AccessChangeLog;
@@ -169,23 +170,20 @@ final class AccessMatrixTest {
         Map<String, Map<String, Attempt>> calls = new HashMap<>();
         RpcMethodTable table =
                 ClientServicesFactory.table(fake.services(), TestLimits.DEFAULTS, Runnable::run, fake.health());
-        table.services().stream()
-                .flatMap(service -> service.getMethods().stream())
-                .forEach(method -> {
-                    String name = method.getFullMethodName();
-                    RpcDefinition rpc = table.find(name) == null ? table.findStream(name) : table.find(name);
-                    Map<String, Attempt> routes = new TreeMap<>();
-                    routes.put("gRPC", (token, json) -> client.grpc(method, token, json));
-                    for (String path : rpc.json().paths()) {
-                        routes.put(path, (token, json) -> client.http("POST", "/v3/" + path, token, json));
-                        if (rpc instanceof StreamRpc) {
-                            routes.put(
-                                    "WebSocket " + path, (token, json) -> client.webSocket("/v3/" + path, token, json));
-                        }
-                    }
-                    calls.put(name.substring(name.lastIndexOf('.') + 1).replace('/', ' '), routes);
-                });
-        for (String path : new HttpRouter(fake.services(), null, Runnable::run).paths()) {
+        table.rpcs().stream().map(rpc -> RpcMethodTable.generated(rpc.name())).forEach(method -> {
+            String name = method.getFullMethodName();
+            RpcDefinition rpc = TestCalls.rpc(table, name);
+            Map<String, Attempt> routes = new TreeMap<>();
+            routes.put("gRPC", (token, json) -> client.grpc(method, token, json));
+            for (String path : rpc.json().paths()) {
+                routes.put(path, (token, json) -> client.http("POST", "/v3/" + path, token, json));
+                if (rpc instanceof StreamRpc) {
+                    routes.put("WebSocket " + path, (token, json) -> client.webSocket("/v3/" + path, token, json));
+                }
+            }
+            calls.put(name.substring(name.lastIndexOf('.') + 1).replace('/', ' '), routes);
+        });
+        for (String path : new HttpRouter(fake.services(), Runnable::run).paths()) {
             calls.computeIfAbsent("HTTP " + path.replaceAll("(livez|readyz)/.*", "$1"), page -> new TreeMap<>())
                     .put(
                             path,
