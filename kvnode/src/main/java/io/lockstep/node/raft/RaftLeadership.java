@@ -8,6 +8,8 @@ package io.lockstep.node.raft;
  * @param self whether this member is the leader
  */
 public record RaftLeadership(long leaderId, long term, boolean self) {
+    public static final RaftLeadership NONE = new RaftLeadership(0, 0, false);
+
     public boolean isKnown() {
         return leaderId != 0;
     }

@@ -6,7 +6,6 @@ import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.serve.expiry.LeaseCluster;
 import io.lockstep.node.serve.expiry.LogProgress;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.serve.read.ReadGate;
 import io.lockstep.node.site.role.SiteLeadershipGuard;
 import io.lockstep.node.state.apply.ReplicatedState;
@@ -33,8 +32,8 @@ record LeaseClusterAdapter(
         long memberId)
         implements LeaseCluster {
     @Override
-    public Leadership heardLeadership() {
-        return of(group.heardLeadership());
+    public RaftLeadership heardLeadership() {
+        return group.heardLeadership();
     }
 
     /** A fenced site refuses renewals, although its log works. */
@@ -43,7 +42,7 @@ record LeaseClusterAdapter(
         return guard.isFenced()
                 ? LogProgress.NONE
                 : new LogProgress(
-                        of(group.leadership()), group.heardNanos(), state.appliedIndex(), group.hasUnappliedEntries());
+                        group.leadership(), group.heardNanos(), state.appliedIndex(), group.hasUnappliedEntries());
     }
 
     @Override
@@ -77,10 +76,6 @@ record LeaseClusterAdapter(
             receiver.accept(payload, System.nanoTime());
             return CompletableFuture.completedFuture(ByteString.EMPTY);
         });
-    }
-
-    private static Leadership of(RaftLeadership known) {
-        return new Leadership(known.leaderId(), known.term(), known.self());
     }
 
     @Override

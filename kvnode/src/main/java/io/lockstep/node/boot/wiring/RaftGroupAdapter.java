@@ -91,13 +91,9 @@ final class RaftGroupAdapter implements ReplicatedLog, CommitIndexQuery.Group {
     }
 
     @Override
-    public Leadership leadership() {
+    public RaftLeadership leadership() {
         RaftGroup now = group;
-        if (now == null) {
-            return Leadership.NONE;
-        }
-        RaftLeadership known = now.leadership();
-        return new Leadership(known.leaderId(), known.term(), known.self());
+        return now == null ? RaftLeadership.NONE : now.leadership();
     }
 
     boolean hasLeader() {

@@ -13,6 +13,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.RaftCallbacks;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.group.RaftGroup;
 import io.lockstep.node.rpc.SharedPrefixWaiters;
@@ -26,7 +27,6 @@ import io.lockstep.node.serve.propose.AckAllTracker;
 import io.lockstep.node.serve.propose.FeatureLevelGate;
 import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.serve.propose.ProposerLimits;
-import io.lockstep.node.serve.propose.ReplicatedLog;
 import io.lockstep.node.serve.read.CommitIndexQuery;
 import io.lockstep.node.serve.read.ReadGate;
 import io.lockstep.node.serve.read.ReadLimits;
@@ -226,10 +226,8 @@ final class ReplicationStage {
      * Returns the leadership that decides whether this node may expire leases and compact history. Only the leader of a
      * leading site may; a standby gets both from its source.
      */
-    private ReplicatedLog.Leadership leadershipOfAllSites() {
-        return site.record().getRole() == SiteRecord.Role.LEADS
-                ? groupAdapter.leadership()
-                : ReplicatedLog.Leadership.NONE;
+    private RaftLeadership leadershipOfAllSites() {
+        return site.record().getRole() == SiteRecord.Role.LEADS ? groupAdapter.leadership() : RaftLeadership.NONE;
     }
 
     /** A leader that may be missing renewals confirms nothing, and the expirer asks again at its next tick. */

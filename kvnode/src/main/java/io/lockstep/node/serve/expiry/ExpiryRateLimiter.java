@@ -1,6 +1,6 @@
 package io.lockstep.node.serve.expiry;
 
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,7 +36,7 @@ final class ExpiryRateLimiter {
      * Returns how many leases may be expired now. The result is 0 if this member is not the leader, and while it is
      * confirming its leadership.
      */
-    int allowed(Leadership known, long nowNanos) {
+    int allowed(RaftLeadership known, long nowNanos) {
         if (known.leaderId() == 0) {
             term = 0;
             return 0;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.proto.forward.LeaseAges;
 import io.lockstep.proto.site.SiteRecord;
@@ -103,7 +103,7 @@ public final class LeaseAgeSync {
                 && clock.leases() > 0;
     }
 
-    private void ask(Leadership leader, long nowNanos) {
+    private void ask(RaftLeadership leader, long nowNanos) {
         outageSinceQuestion = false;
         nextQuestionNanos = nowNanos + Math.max(PAUSE_NANOS, PAUSE_PER_AGE_NANOS * Math.min(clock.leases(), MAX_AGES));
         answered = cluster.catchUp(nowNanos + TIMEOUT.toNanos())
@@ -113,7 +113,7 @@ public final class LeaseAgeSync {
                         || (KvException.causeOf(failure) instanceof KvException why && why.error() == KvError.STOPPED));
     }
 
-    private CompletableFuture<ByteString> call(Leadership leader, long nowNanos) {
+    private CompletableFuture<ByteString> call(RaftLeadership leader, long nowNanos) {
         return cluster.call(leader.leaderId(), KIND, ByteString.EMPTY, TIMEOUT).whenComplete((ages, failure) -> {
             if (failure != null && KvException.causeOf(failure) instanceof KvException.Unknown) {
                 nextRetryNanos = nowNanos + PAUSE_AFTER_LOSS_NANOS;

@@ -1,7 +1,7 @@
 package io.lockstep.node.serve.expiry;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.proto.forward.KeepAlive;
 import io.lockstep.proto.forward.RenewRequest;
 import io.lockstep.proto.site.SiteRecord;
@@ -17,7 +17,7 @@ import java.util.function.ObjLongConsumer;
  */
 public interface LeaseCluster {
     /** The leader that this member is in contact with, even if its own disk or apply thread hangs. */
-    Leadership heardLeadership();
+    RaftLeadership heardLeadership();
 
     LogProgress progress();
 

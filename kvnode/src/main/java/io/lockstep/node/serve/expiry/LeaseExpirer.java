@@ -1,6 +1,6 @@
 package io.lockstep.node.serve.expiry;
 
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.ExpireLease;
@@ -31,7 +31,7 @@ public final class LeaseExpirer {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final LeaseClock clock;
-    private final Supplier<Leadership> leadership;
+    private final Supplier<RaftLeadership> leadership;
     private final LongFunction<? extends CompletableFuture<?>> confirm;
     private final LeaseCommandProposer proposer;
 
@@ -46,7 +46,7 @@ public final class LeaseExpirer {
      */
     public LeaseExpirer(
             LeaseClock clock,
-            Supplier<Leadership> leadership,
+            Supplier<RaftLeadership> leadership,
             LongFunction<? extends CompletableFuture<?>> confirm,
             LeaseCommandProposer proposer) {
         this.clock = clock;
@@ -57,7 +57,7 @@ public final class LeaseExpirer {
 
     /** Starts to expire overdue leases. The clock thread calls this on every tick. */
     public void onTick(long nowNanos) {
-        Leadership known = leadership.get();
+        RaftLeadership known = leadership.get();
         List<Lease> overdue;
         synchronized (this) {
             overdue = clock.overdue(rateLimiter.allowed(known, nowNanos));

@@ -1,6 +1,6 @@
 package io.lockstep.node.serve.expiry;
 
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 
 /**
  * The state of the replicated log, as this member sees it at one moment.
@@ -9,9 +9,9 @@ import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
  * @param hasUnappliedEntries whether this member has entries that are still being written, or that are waiting to be
  *     committed or applied
  */
-public record LogProgress(Leadership leadership, long heardNanos, long appliedIndex, boolean hasUnappliedEntries) {
+public record LogProgress(RaftLeadership leadership, long heardNanos, long appliedIndex, boolean hasUnappliedEntries) {
     /** No lease can be renewed. */
-    public static final LogProgress NONE = new LogProgress(Leadership.NONE, 0, 0, false);
+    public static final LogProgress NONE = new LogProgress(RaftLeadership.NONE, 0, 0, false);
 
     boolean hasLeader() {
         return leadership.leaderId() != 0;

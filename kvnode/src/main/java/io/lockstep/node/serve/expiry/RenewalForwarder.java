@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.proto.forward.KeepAlive;
 import io.lockstep.proto.forward.RenewRequest;
 import io.lockstep.proto.log.Command;
@@ -149,10 +149,10 @@ public final class RenewalForwarder {
         private final CompletableFuture<RenewedLeases> result = new CompletableFuture<>();
 
         /**
-         * Where the latest attempt went: to a leader, or to this node's proposer ({@link Leadership#NONE}); null if
+         * Where the latest attempt went: to a leader, or to this node's proposer ({@link RaftLeadership#NONE}); null if
          * another is needed. The caller and the clock thread set it, and the thread that learns of a failure clears it.
          */
-        private final AtomicReference<@Nullable Leadership> target = new AtomicReference<>();
+        private final AtomicReference<@Nullable RaftLeadership> target = new AtomicReference<>();
 
         Renewal(List<KeepAlive> leases, long deadlineNanos) {
             this.leases = leases;
@@ -160,11 +160,11 @@ public final class RenewalForwarder {
         }
 
         void sendIfNeeded() {
-            Leadership heard = cluster.heardLeadership();
+            RaftLeadership heard = cluster.heardLeadership();
             // Without a leader, the proposer waits for one as long as it does for a write.
             boolean local = heard.self() || heard.leaderId() == 0;
-            Leadership next = local ? Leadership.NONE : heard;
-            Leadership last = target.get();
+            RaftLeadership next = local ? RaftLeadership.NONE : heard;
+            RaftLeadership last = target.get();
             if (next.equals(last) || !target.compareAndSet(last, next)) {
                 return;
             }
@@ -175,7 +175,7 @@ public final class RenewalForwarder {
             }
         }
 
-        private void forward(Leadership leader) {
+        private void forward(RaftLeadership leader) {
             RenewRequest request = cluster.renewRequest(leases);
             Duration timeout = Duration.ofNanos(KeepAliveBatches.TIMEOUT_NANOS);
             cluster.call(leader.leaderId(), KIND, request.toByteString(), timeout)
@@ -192,7 +192,7 @@ public final class RenewalForwarder {
                     });
         }
 
-        private void proposeHere(Leadership attempt) {
+        private void proposeHere(RaftLeadership attempt) {
             propose(leases, deadlineNanos).whenComplete((renewed, failure) -> {
                 if (failure == null) {
                     result.complete(renewed);

@@ -3,8 +3,8 @@ package io.lockstep.node.serve.propose;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.forward.ForwardResponse;
 import io.lockstep.proto.forward.ForwardResponse.Outcome;
@@ -49,7 +49,7 @@ final class ForwardedCommands extends Proposal {
 
     /** Refuses the commands unless this node leads in the term they are bound to. They are never forwarded twice. */
     @Override
-    boolean begin(Attempt attempt, Leadership leader) {
+    boolean begin(Attempt attempt, RaftLeadership leader) {
         boolean leads = leader.self() && leader.term() == request.getTerm();
         if (!leads) {
             refuse(KvError.LEADER_CHANGED);

@@ -5,6 +5,7 @@ import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.proto.forward.ForwardRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,7 @@ final class LeaderAppender {
 
     /** Answers a follower that has lost the answer to a request. Any thread may call. */
     CompletableFuture<ByteString> onOutcomeQuery(long followerId, ForwardRequest query) {
-        ReplicatedLog.Leadership leader = replication.leadership();
+        RaftLeadership leader = replication.leadership();
         return keyOf(followerId, query)
                 .filter(key -> leader.self() && leader.term() == key.term())
                 .map(outcomes::outcome)

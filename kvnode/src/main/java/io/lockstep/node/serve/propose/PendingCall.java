@@ -3,7 +3,7 @@ package io.lockstep.node.serve.propose;
 import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.apply.CommandResult;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -123,7 +123,7 @@ final class PendingCall extends Proposal {
 
     /** A command that was accepted in this leader's queue is sent in the same term or not at all. */
     @Override
-    boolean begin(Attempt attempt, Leadership leader) {
+    boolean begin(Attempt attempt, RaftLeadership leader) {
         if (result.isDone()) {
             return false;
         }

@@ -1,8 +1,8 @@
 package io.lockstep.node.serve.propose;
 
 import io.lockstep.node.error.KvError;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import java.nio.ByteBuffer;
 
 /**
@@ -45,7 +45,7 @@ abstract sealed class Proposal permits PendingCall, ForwardedCommands {
      * Starts an attempt with this leader. Returns false if the proposal has already ended, or ends now because it is
      * bound to another term or leader.
      */
-    abstract boolean begin(Attempt attempt, Leadership leader);
+    abstract boolean begin(Attempt attempt, RaftLeadership leader);
 
     /** Prepares the proposal for requeuing after an attempt that certainly failed; false if it must not be resent. */
     abstract boolean returnToQueue(Attempt attempt);

@@ -2,7 +2,7 @@ package io.lockstep.node.serve.propose;
 
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.BudgetLimits;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import java.util.List;
 import java.util.Objects;
@@ -141,7 +141,7 @@ final class ProposalSender {
         // While the sender is awake, new proposals need not wake it, but every event must trigger another pass.
         wakeFromBytes = SendQueue.NEVER;
         readInbox();
-        Leadership leader = replication.leadership();
+        RaftLeadership leader = replication.leadership();
         ClusterFeatureLevel level = levels.cluster();
         queue.setShortOfCpu(replication.isShortOfCpu());
         List<ProposalBatch> batches = queue.next(leader, level, System.nanoTime());

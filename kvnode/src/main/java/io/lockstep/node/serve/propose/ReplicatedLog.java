@@ -2,6 +2,7 @@ package io.lockstep.node.serve.propose;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.RaftLeadership;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /** The operations that the write path needs from the Raft group. */
 public interface ReplicatedLog {
     /** The leader as this node knows it. Must be cheap, because it is called before every batch. */
-    Leadership leadership();
+    RaftLeadership leadership();
 
     /**
      * Appends an entry if this node leads in exactly the expected term. Neither blocks nor throws. The outcome is
@@ -39,17 +40,6 @@ public interface ReplicatedLog {
 
     /** The time that entries and commands are stamped with. */
     long wallMillis();
-
-    /**
-     * The current leader, as far as this node knows.
-     *
-     * @param leaderId the leader's member id; 0 if no leader is known
-     * @param term the newest term this node knows
-     * @param self whether this node is the leader and may propose in that term
-     */
-    record Leadership(long leaderId, long term, boolean self) {
-        public static final Leadership NONE = new Leadership(0, 0, false);
-    }
 
     /** The outcome of one entry: one of the methods is called, at most once. */
     interface Outcome {

@@ -2,9 +2,9 @@ package io.lockstep.node.serve.propose;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
 import io.lockstep.node.serve.propose.ProposalBatch.InFlight;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -85,7 +85,7 @@ final class SendQueue {
      *
      * @param level the feature level that all members support
      */
-    List<ProposalBatch> next(Leadership leader, ClusterFeatureLevel level, long nowNanos) {
+    List<ProposalBatch> next(RaftLeadership leader, ClusterFeatureLevel level, long nowNanos) {
         boolean mustAnnounce = leader.self() && leader.term() != announcedTerm;
         if (queue.isEmpty() && !mustAnnounce) {
             return waitFor(0);
@@ -140,7 +140,7 @@ final class SendQueue {
     }
 
     /** Removes as many commands from the queue as fit into one entry. */
-    private List<ProposalBatch> collect(Leadership leader, ClusterFeatureLevel level, long nowNanos) {
+    private List<ProposalBatch> collect(RaftLeadership leader, ClusterFeatureLevel level, long nowNanos) {
         Attempt attempt = new Attempt(term);
         ProposalBatch batch = new ProposalBatch(attempt, nowNanos);
         // A remote leader answers each request once, for all of its commands. So commands that are acknowledged as soon

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.proto.forward.ReadIndexRequest;
 import io.lockstep.proto.forward.ReadIndexResponse;
 import java.io.UncheckedIOException;
@@ -24,7 +24,7 @@ public final class CommitIndexQuery implements ReadPositionQuery {
 
     /** The Raft operations needed to find the commit index. Any thread may call them, and none blocks. */
     public interface Group {
-        Leadership leadership();
+        RaftLeadership leadership();
 
         /** The leader's commit index, once a majority has confirmed that this member leads. */
         CompletableFuture<Long> confirmedIndex();
@@ -54,7 +54,7 @@ public final class CommitIndexQuery implements ReadPositionQuery {
 
     @Override
     public CompletableFuture<ReadPosition> ask() {
-        Leadership known = group.leadership();
+        RaftLeadership known = group.leadership();
         if (known.leaderId() == 0) {
             return CompletableFuture.failedFuture(new KvException.Failed(KvError.NO_LEADER));
         }
@@ -87,7 +87,7 @@ public final class CommitIndexQuery implements ReadPositionQuery {
      * has applied the index.
      */
     public CompletableFuture<ByteString> answer(ReadGate reads, long memberId, ByteString payload) {
-        Leadership known = group.leadership();
+        RaftLeadership known = group.leadership();
         if (!known.self()) {
             return CompletableFuture.failedFuture(new KvException.Failed(KvError.LEADER_CHANGED));
         }

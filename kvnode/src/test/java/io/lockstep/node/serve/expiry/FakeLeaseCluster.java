@@ -1,7 +1,7 @@
 package io.lockstep.node.serve.expiry;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.proto.forward.KeepAlive;
 import io.lockstep.proto.forward.RenewRequest;
 import io.lockstep.proto.site.SiteRecord;
@@ -17,7 +17,7 @@ import java.util.function.ObjLongConsumer;
 
 /** One member's view of its cluster, which the test sets. */
 final class FakeLeaseCluster implements LeaseCluster {
-    Leadership leadership = Leadership.NONE;
+    RaftLeadership leadership = RaftLeadership.NONE;
     long heardNanos;
     long appliedIndex;
     boolean hasUnappliedEntries;
@@ -57,7 +57,7 @@ final class FakeLeaseCluster implements LeaseCluster {
     }
 
     @Override
-    public Leadership heardLeadership() {
+    public RaftLeadership heardLeadership() {
         return leadership;
     }
 

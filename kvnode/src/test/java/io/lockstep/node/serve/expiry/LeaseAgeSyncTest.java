@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.proto.forward.LeaseAges;
 import io.lockstep.proto.site.SiteRecord;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** A member has just applied the grant of a lease of 30 s. */
 class LeaseAgeSyncTest {
-    private static final Leadership LEADS = new Leadership(1, 5, true);
+    private static final RaftLeadership LEADS = new RaftLeadership(1, 5, true);
 
     private long nowNanos;
     private final FakeLeaseCluster cluster = new FakeLeaseCluster();
@@ -48,7 +48,7 @@ class LeaseAgeSyncTest {
                 .setGrant(1)
                 .setRenewals(renewals)
                 .setAgeMillis(20_000);
-        cluster.leadership = new Leadership(2, 5, false);
+        cluster.leadership = new RaftLeadership(2, 5, false);
         cluster.peers = (member, request) ->
                 CompletableFuture.completedFuture(ages.build().toByteString());
     }
@@ -71,7 +71,7 @@ class LeaseAgeSyncTest {
         leader.leadership = LEADS;
         leader.hasUnappliedEntries = true;
         leader.sentNotices = (kind, payload) -> cluster.receivers.get(kind).accept(payload, nowNanos);
-        cluster.leadership = new Leadership(1, 5, false);
+        cluster.leadership = new RaftLeadership(1, 5, false);
         for (int tick = 0; tick < 1_000; tick++) {
             pass(20);
             leaderSync.onTick(nowNanos);
@@ -138,7 +138,7 @@ class LeaseAgeSyncTest {
 
     @Test
     void leader_ofAnOlderRelease_isAskedOnce() {
-        cluster.leadership = new Leadership(2, 5, false);
+        cluster.leadership = new RaftLeadership(2, 5, false);
         cluster.peers = (member, request) -> CompletableFuture.failedFuture(new KvException.Failed(KvError.STOPPED));
         pass(5_000);
         assertThat(cluster.calls).isOne();
@@ -146,7 +146,7 @@ class LeaseAgeSyncTest {
 
     @Test
     void answer_thatIsLost_isAskedForOnlyRarely() {
-        cluster.leadership = new Leadership(2, 5, false);
+        cluster.leadership = new RaftLeadership(2, 5, false);
         cluster.peers = (member, request) -> CompletableFuture.failedFuture(new KvException.Unknown(KvError.TIMEOUT));
 
         pass(40_000);

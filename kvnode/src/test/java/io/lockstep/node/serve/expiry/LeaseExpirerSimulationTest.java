@@ -2,7 +2,7 @@ package io.lockstep.node.serve.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.lease.Lease;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ class LeaseExpirerSimulationTest {
     private final Map<Long, Lease> leases = new HashMap<>();
     private List<Lease> confirming = List.of();
     private final List<Lease> inFlight = new ArrayList<>();
-    private Leadership leadership = new Leadership(1, 1, true);
+    private RaftLeadership leadership = new RaftLeadership(1, 1, true);
     private long nowNanos = Long.MAX_VALUE - Duration.ofMinutes(1).toNanos();
     private int ended;
     private int renewedInTime;
@@ -42,7 +42,7 @@ class LeaseExpirerSimulationTest {
         }
         assertThat(ended).isGreaterThan(50);
         assertThat(renewedInTime).as("renewed while the leader was confirmed").isPositive();
-        leadership = new Leadership(1, leadership.term() + 1, true);
+        leadership = new RaftLeadership(1, leadership.term() + 1, true);
         for (int i = 0; i < 3_000; i++) {
             pass(20);
             confirm(true);
@@ -62,7 +62,7 @@ class LeaseExpirerSimulationTest {
             case 6 -> answer();
             case 7 ->
                 leadership = random.nextInt(10) == 0
-                        ? new Leadership(1, leadership.term() + 1, random.nextInt(4) > 0)
+                        ? new RaftLeadership(1, leadership.term() + 1, random.nextInt(4) > 0)
                         : leadership;
             default -> pass(random.nextInt(20) == 0 ? random.nextInt(5_000) : 20);
         }

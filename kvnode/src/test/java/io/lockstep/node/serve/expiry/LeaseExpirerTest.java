@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.api.LeaseRevokeResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.proto.log.ExpireLease;
@@ -19,7 +19,7 @@ class LeaseExpirerTest {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private long nowNanos = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(3); // runs over within most tests
-    private Leadership leadership = new Leadership(1, 5, true);
+    private RaftLeadership leadership = new RaftLeadership(1, 5, true);
     private CompletableFuture<Void> confirmation = CompletableFuture.completedFuture(null);
     private int confirmations;
     private boolean answering = true;
@@ -96,7 +96,7 @@ class LeaseExpirerTest {
 
     @Test
     void follower_endsNothing() {
-        leadership = new Leadership(2, 5, false);
+        leadership = new RaftLeadership(2, 5, false);
         clock.begins(lease(1, 2, 0));
         pass(10_000);
         assertThat(proposed).isEmpty();
@@ -107,11 +107,11 @@ class LeaseExpirerTest {
     /** The new leader counts from the last renewal, too, but lets clients renew before it ends anything. */
     @Test
     void newLeader_continuesWithWhatIsLeft() {
-        leadership = new Leadership(2, 5, false);
+        leadership = new RaftLeadership(2, 5, false);
         clock.begins(lease(1, 60, 0));
         clock.begins(lease(2, 10, 0));
         pass(40_000);
-        leadership = new Leadership(1, 6, true);
+        leadership = new RaftLeadership(1, 6, true);
         assertThat(clock.remainingNanos(1)).hasValue(TimeUnit.SECONDS.toNanos(20));
         pass(980);
         assertThat(proposed).isEmpty();
@@ -128,7 +128,7 @@ class LeaseExpirerTest {
     void leadership_thatMovesTwiceASecond_stillEndsLeases() {
         clock.begins(lease(1, 2, 0));
         for (long term = 6; term < 14; term++) {
-            leadership = new Leadership(1, term, true);
+            leadership = new RaftLeadership(1, term, true);
             pass(500);
         }
         assertThat(endedLeases()).containsExactly(1L);
@@ -150,7 +150,7 @@ class LeaseExpirerTest {
         pass(500);
         assertThat(confirmations).isEqualTo(1);
         assertThat(proposed).isEmpty();
-        leadership = new Leadership(2, 6, false);
+        leadership = new RaftLeadership(2, 6, false);
         confirmation.complete(null);
         pass(500);
         assertThat(proposed).isEmpty();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.proto.log.ExpireLease;
 import java.time.Duration;
@@ -217,9 +217,9 @@ class LeaseOutageSimulationTest {
 
         void tick() {
             if (id == isolated || condition == Condition.LEADERLESS) {
-                view.leadership = Leadership.NONE;
+                view.leadership = RaftLeadership.NONE;
             } else {
-                view.leadership = new Leadership(leader + 1L, term, id == leader);
+                view.leadership = new RaftLeadership(leader + 1L, term, id == leader);
                 view.appliedIndex = index;
                 view.hasUnappliedEntries = writeHangs || (condition == Condition.ENTRIES_LOST && id == leader);
                 if (condition != Condition.SILENT && nowMillis % HEARTBEAT_MILLIS == 0) {

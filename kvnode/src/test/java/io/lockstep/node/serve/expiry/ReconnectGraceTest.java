@@ -3,7 +3,7 @@ package io.lockstep.node.serve.expiry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.lease.Lease;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,7 @@ class ReconnectGraceTest {
 
     @BeforeEach
     void grant() {
-        cluster.leadership = new Leadership(1, 5, true);
+        cluster.leadership = new RaftLeadership(1, 5, true);
         follower.sentNotices = (kind, payload) -> cluster.receivers.get(kind).accept(payload, nowNanos);
         secondsUntilAnExpiry(0, 0);
         IntStream.range(0, 10_000).forEach(id -> clock.begins(new Lease(id, 10, 1, 0)));

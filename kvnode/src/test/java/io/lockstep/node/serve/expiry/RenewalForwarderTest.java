@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.forward.KeepAlive;
 import io.lockstep.proto.log.RenewedLeases;
@@ -46,8 +46,8 @@ class RenewalForwarderTest {
 
     @BeforeEach
     void connect() {
-        leader.view.leadership = new Leadership(1, 5, true);
-        follower.view.leadership = new Leadership(1, 5, false);
+        leader.view.leadership = new RaftLeadership(1, 5, true);
+        follower.view.leadership = new RaftLeadership(1, 5, false);
         follower.view.peers =
                 (member, request) -> member == 1 ? leader.forwarder.answer(request, 0) : new CompletableFuture<>();
     }
@@ -86,9 +86,9 @@ class RenewalForwarderTest {
 
     @Test
     void renewal_whoseLeaderFallsSilent_goesToTheNextOne() {
-        follower.view.leadership = new Leadership(3, 4, false);
+        follower.view.leadership = new RaftLeadership(3, 4, false);
         var renewal = follower.renew();
-        follower.view.leadership = Leadership.NONE;
+        follower.view.leadership = RaftLeadership.NONE;
         follower.forwarder.onTick(1);
         connect();
         follower.forwarder.onTick(2);
@@ -99,7 +99,7 @@ class RenewalForwarderTest {
 
     @Test
     void renewal_inALongElection_failsOnlyOnceItsMemberIsCutOff() {
-        follower.view.leadership = Leadership.NONE;
+        follower.view.leadership = RaftLeadership.NONE;
         var renewal = follower.renew();
 
         follower.proposed.get(0).completeExceptionally(new KvException.Failed(KvError.NO_LEADER));
@@ -113,7 +113,7 @@ class RenewalForwarderTest {
 
     @Test
     void renewal_beforeTheLeaderIsReady_isSentAgain() {
-        leader.view.leadership = Leadership.NONE;
+        leader.view.leadership = RaftLeadership.NONE;
         var renewal = follower.renew();
         assertThat(leader.proposed).isEmpty();
         connect();

@@ -3,6 +3,7 @@ package io.lockstep.node.serve.propose;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.apply.FeatureLevel;
@@ -60,8 +61,8 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
     }
 
     @Override
-    public synchronized Leadership leadership() {
-        return new Leadership(known ? 1 : 0, term, known && leading);
+    public synchronized RaftLeadership leadership() {
+        return new RaftLeadership(known ? 1 : 0, term, known && leading);
     }
 
     @Override

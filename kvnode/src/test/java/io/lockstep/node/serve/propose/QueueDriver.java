@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.serve.propose.PendingCall.Caller;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.log.Command;
@@ -27,7 +27,7 @@ final class QueueDriver {
 
     final SendQueue queue;
     long nowNanos = TimeUnit.DAYS.toNanos(1);
-    Leadership leader = new Leadership(HERE, 1, true);
+    RaftLeadership leader = new RaftLeadership(HERE, 1, true);
     private ClusterFeatureLevel level = new ClusterFeatureLevel(1, List.of());
     private final Deque<ProposalBatch> inFlight = new ArrayDeque<>();
     private long counter;
@@ -45,7 +45,7 @@ final class QueueDriver {
     }
 
     void leads(long member, long term) {
-        leader = new Leadership(member, term, member == HERE);
+        leader = new RaftLeadership(member, term, member == HERE);
     }
 
     void level(ClusterFeatureLevel known) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.proto.forward.ReadIndexRequest;
 import io.lockstep.proto.forward.ReadIndexResponse;
 import java.time.Duration;
@@ -31,7 +31,7 @@ class CommitIndexQueryTest {
                 () -> Runnable::run,
                 LIMITS,
                 new StalenessBound(0.01));
-        Leadership known;
+        RaftLeadership known;
         long durableTerm = 5;
         /** Whether the word of one other member makes a majority. */
         boolean isOneEnough = true;
@@ -42,12 +42,12 @@ class CommitIndexQueryTest {
 
         Member(long id) {
             this.id = id;
-            this.known = new Leadership(1, 5, id == 1);
+            this.known = new RaftLeadership(1, 5, id == 1);
             members.put(id, this);
         }
 
         @Override
-        public Leadership leadership() {
+        public RaftLeadership leadership() {
             return known;
         }
 
@@ -104,13 +104,13 @@ class CommitIndexQueryTest {
 
     @Test
     void ask_nobodyLeads_fails() {
-        follower.known = new Leadership(0, 5, false);
+        follower.known = new RaftLeadership(0, 5, false);
         assertThat(refusal(follower.question.ask())).isEqualTo(KvError.NO_LEADER);
     }
 
     @Test
     void answer_doesNotLead_fails() {
-        leader.known = new Leadership(2, 6, false);
+        leader.known = new RaftLeadership(2, 6, false);
         assertThat(refusal(follower.question.ask())).isEqualTo(KvError.LEADER_CHANGED);
     }
 
@@ -121,7 +121,7 @@ class CommitIndexQueryTest {
         ByteString request =
                 ReadIndexRequest.newBuilder().setWaitMillis(1_000).build().toByteString();
         CompletableFuture<ByteString> answer = leader.question.answer(leader.reads, 2, request);
-        leader.known = new Leadership(2, 6, false);
+        leader.known = new RaftLeadership(2, 6, false);
         leader.reads.onPublished(new ReadPosition(10, 1));
         assertThat(answer).isCompleted();
         assertThat(ReadIndexResponse.parseFrom(answer.join()))
