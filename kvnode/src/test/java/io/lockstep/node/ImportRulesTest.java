@@ -206,8 +206,17 @@ class ImportRulesTest {
                 .check(classes);
     }
 
-    @Test
-    void errorsAndReplicatedCode_knowNoTransport() {
+    /**
+ * An upgrade of gRPC or netty may break these. The two utilities only hold HTTP/2's preface and its list of ciphers. The peer port
+ * is another server, whose one use of them chooses between TLS and plain text.
+ */
+@Test
+void internalsOfGrpcAndHttp2_areUsedByOnePackage() {
+noClasses().that().resideOutsideOfPackage(BASE + ".rpc.grpc").and().haveNameNotMatching(BASE + ".raft.transport.PeerTlsNegotiator.*")
+.should().dependOnClassesThat().haveNameMatching("io.grpc.(internal\\.|(netty\\.)?Internal|netty.GrpcHttp2).*|io.netty.handler.codec.http2.(?!Http2CodecUtil|Http2SecurityUtil).*").check(classes);
+}
+
+@Test void errorsAndReplicatedCode_knowNoTransport() {
         noClasses()
                 .that()
                 .resideInAnyPackage(packages(
@@ -268,8 +277,7 @@ class ImportRulesTest {
         assertThat(usersOf("java.lang.System.nanoTime"))
                 .filteredOn(name -> name.matches(
                         "(serve.upkeep|archive|state.(writer|apply|mvcc|share))\\..*|boot.wiring.(MaintenanceTasks"
-                                + "|DiskSpaceAdapter|AlarmProposer|Defragmenter|SnapshotRenewalAdapter|DeduplicationExpiryTask"
-                                + "|ArchiverFactory|StorageStage|ComponentConfigs|CorruptionCheckAdapter)"))
+                                + "|ArchiverFactory|StorageStage|ComponentConfigs)"))
                 .containsOnly("serve.upkeep.CpuThrottle");
     }
 

@@ -1,12 +1,12 @@
 package io.lockstep.harness.agent;
 
 import io.lockstep.node.boot.wiring.FaultInjectionDecorator;
-import io.lockstep.node.rpc.ReadViewProvider;
 import io.lockstep.node.serve.read.ReadPosition;
 import io.lockstep.node.serve.read.ReadPositionQuery;
 import io.lockstep.node.serve.read.StalenessBound;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.ReadViewProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Holds one lease for a {@link ProgressMeter}. The lease has no keys, so it changes no revision, and works with any
  * workload. One thread at a time uses it.
  */
-final class LeaseRenewer {
+final class LeaseClock {
     private static final long RENEW_TIMEOUT_MILLIS = 3_000;
 
     private final int node;
@@ -25,7 +25,7 @@ final class LeaseRenewer {
     private boolean lost;
 
     /** @throws io.grpc.StatusRuntimeException if the member grants no lease */
-    LeaseRenewer(int node, Channel member) {
+    LeaseClock(int node, Channel member) {
         this.node = node;
         this.id = LeaseGrpc.newBlockingStub(member)
                 .withDeadlineAfter(RENEW_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)

@@ -91,7 +91,7 @@ final class ProgressMeter implements Fault {
 
     private boolean startHolder(int node) {
         try {
-            LeaseRenewer lease = new LeaseRenewer(node, channels.get(node - 1));
+            LeaseClock lease = new LeaseClock(node, channels.get(node - 1));
             holders.start("lease-at-n" + node, () -> hold(lease, node));
             return true;
         } catch (StatusRuntimeException e) {
@@ -99,7 +99,7 @@ final class ProgressMeter implements Fault {
         }
     }
 
-    private void hold(LeaseRenewer lease, int node) {
+    private void hold(LeaseClock lease, int node) {
         while (holders.isWorking()) {
             lease.renew(channelFor(node));
             Wait.millis(RENEW_PAUSE_MILLIS);

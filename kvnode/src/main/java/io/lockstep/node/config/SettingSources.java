@@ -142,8 +142,8 @@ public final class SettingSources implements IDefaultValueProvider {
             Optional<String> nearest = Settings.named(name)
                     .filter(setting -> isForEtcd)
                     .flatMap(setting -> setting.equals(Settings.AUTO_COMPACTION_RETENTION) && countsRevisions
-                            ? EtcdValueAdapter.revisions(value.value())
-                            : EtcdValueAdapter.nearest(setting, value.value()));
+                            ? EtcdValues.revisions(value.value())
+                            : EtcdValues.nearest(setting, value.value()));
             nearest.ifPresent(used -> warnings.add(value.place() + ": " + describeAdaptation(name, value, used)));
             return nearest.map(used -> new RawSetting(used, value.written(), value.place()))
                     .orElse(value);

@@ -13,6 +13,7 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.ResponseOp;
+import io.lockstep.api.StatusResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
@@ -20,18 +21,34 @@ import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.base.admission.TestAdmission;
+import io.lockstep.node.base.version.EtcdApiVersion;
+import io.lockstep.node.datadir.backup.BackupPieces;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.admin.HealthService;
+import io.lockstep.node.rpc.audit.SecurityLog;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.rpc.auth.PasswordHasher;
+import io.lockstep.node.rpc.auth.PermissionMonitor;
 import io.lockstep.node.rpc.auth.SimpleTokens;
 import io.lockstep.node.rpc.kv.SiteFencedSubmitter;
 import io.lockstep.node.rpc.limit.LargeResponseSpooler;
+import io.lockstep.node.rpc.node.MemberMaintenance;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.serve.expiry.KeepAliveBatcher;
+import io.lockstep.node.serve.expiry.LeaseClock;
+import io.lockstep.node.serve.members.MemberListRelay;
+import io.lockstep.node.serve.members.MembershipChanges;
+import io.lockstep.node.serve.members.NodeStatus;
+import io.lockstep.node.serve.propose.CommandSubmitter;
 import io.lockstep.node.serve.read.ReadBarrier;
 import io.lockstep.node.serve.read.StalenessProvider;
+import io.lockstep.node.serve.upkeep.DiskSpace;
+import io.lockstep.node.serve.upkeep.SpaceGuard;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.node.serve.watch.WatchLimits;
+import io.lockstep.node.site.share.ShareLinkReporter;
+import io.lockstep.node.site.share.SharedPrefixWaiters;
 import io.lockstep.node.state.apply.AppliedChanges;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.CommandKind;
@@ -45,12 +62,16 @@ import io.lockstep.node.state.mvcc.OperationCounters;
 import io.lockstep.node.state.mvcc.PairBuffer;
 import io.lockstep.node.state.mvcc.RangeResult;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.ReadViewProvider;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.log.RenewedLeases;
+import io.lockstep.proto.share.PeerLink;
+import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.site.SiteRecord;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -60,7 +81,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -74,16 +95,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The node behind the port, in memory: enough of a store to tell answers apart, and switches for what can go wrong. */
 public final class FakeNode
-        implements AutoCloseable,
-                CommandSubmitter,
-                LeaseRenewer,
-                ReadBarrier,
-                ReadViewProvider,
-                NodeStatus,
-                StalenessProvider,
-                DiskQuota,
-                MemberMaintenance,
-                MembershipChangeSupport {
+        implements AutoCloseable, CommandSubmitter, ReadBarrier, ReadViewProvider, NodeStatus, StalenessProvider {
     public static final long CLUSTER_ID = 0xCAFEL << 48;
     public static final long MEMBER_ID = 0x8000_0000_0000_0001L;
 
@@ -159,7 +171,7 @@ public final class FakeNode
             new SharedPrefixWaiters(Runnable::run, () -> Runnable::run, admission);
 
     /** Set: what backups are taken of. */
-    public volatile BackupChunkSource backup;
+    public volatile BackupPieces backup;
 
     /** Set before the port is there: views of a real state, and where its long answers go. */
     public ReadViewProvider views = this;
@@ -178,24 +190,105 @@ public final class FakeNode
     /** Of {@link #putWatched}, in order. */
     private final List<KeyChange> history = new CopyOnWriteArrayList<>();
 
+    public final LeaseClock leases = new LeaseClock(System::nanoTime) {
+        @Override
+        public synchronized int leases() {
+            return leaseCount;
+        }
+    };
+
+    /** No lease exists, so each keep-alive gets the TTL 0. */
+    private final KeepAliveBatcher keepAlives = new KeepAliveBatcher(
+            (batch, deadlineNanos) -> CompletableFuture.completedFuture(RenewedLeases.getDefaultInstance()),
+            System::nanoTime,
+            admission);
+
+    private final SpaceGuard quota =
+            new SpaceGuard(
+                    0,
+                    new SpaceGuard.Gauges(
+                            () -> new DiskSpace(false, 0, Long.MAX_VALUE, 0), disk -> 0, range -> deletionBytes),
+                    () -> false,
+                    this::raiseAlarm,
+                    Runnable::run) {
+                @Override
+                public boolean hasSpaceFor(long costBytes) {
+                    return costBytes <= roomBytes;
+                }
+
+                @Override
+                public boolean isDiskFreeFor(long bytes) {
+                    return bytes <= roomBytes;
+                }
+            };
+
+    private final MemberMaintenance maintenance = new MemberMaintenance(
+            () -> CompletableFuture.completedFuture(null),
+            (isCurrent, forEtcdsClient) -> openBackup(forEtcdsClient),
+            this::moveLeader,
+            this::setLogLevel,
+            () -> 0,
+            StatusResponse::getDefaultInstance);
+
+    /** Every member is reachable and has caught up. There is no Raft group, so all methods that ask it are replaced. */
+    public final MembershipChanges members =
+            new MembershipChanges(null, new MembershipChanges.Setup(1, false), this::heaps, null) {
+                @Override
+                public Optional<MemberListRelay> relayIfUnlisted() {
+                    return Optional.empty();
+                }
+
+                @Override
+                public boolean reaches(long memberId) {
+                    return true;
+                }
+
+                @Override
+                public CompletableFuture<Void> requireReady(long learnerId, long deadlineNanos) {
+                    return CompletableFuture.completedFuture(null);
+                }
+
+                @Override
+                public CompletableFuture<Void> settled(long memberId, long deadlineNanos) {
+                    return CompletableFuture.completedFuture(null);
+                }
+
+                @Override
+                public long newMemberId() {
+                    return 42;
+                }
+            };
+
+    private final ShareLinkReporter shareLinks = new ShareLinkReporter(null, null) {
+        @Override
+        public CompletableFuture<List<PeerLink>> ofLeader(ByteString prefix) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+
+        @Override
+        public void announce(PullRequest request) {}
+    };
+
     public NodeServices services() {
         return new NodeServices(
                 CLUSTER_ID,
                 MEMBER_ID,
                 "0.1.0-test",
                 this,
-                this,
+                leases,
+                keepAlives,
+                2,
                 this,
                 views,
                 this,
                 watches,
                 this,
-                this,
-                this,
-                this,
+                quota,
+                maintenance,
+                members,
                 sites,
                 shareWaiters,
-                prefix -> CompletableFuture.completedFuture(List.of()),
+                shareLinks,
                 authentication,
                 new PermissionMonitor(views),
                 new SecurityLog(),
@@ -238,80 +331,10 @@ public final class FakeNode
         return level;
     }
 
-    @Override
-    public long minTtlSeconds() {
-        return 2;
-    }
-
-    @Override
-    public CompletableFuture<Long> renew(long lease, ClientId client) {
-        return CompletableFuture.completedFuture(0L);
-    }
-
-    @Override
     public MemberHeaps heaps() {
         return heaps;
     }
 
-    @Override
-    public int leaseCount() {
-        return leaseCount;
-    }
-
-    @Override
-    public OptionalLong remainingNanos(long lease) {
-        return OptionalLong.empty();
-    }
-
-    @Override
-    public void sortByEnd(long[] leases) {}
-
-    @Override
-    public boolean reaches(long memberId) {
-        return true;
-    }
-
-    @Override
-    public CompletableFuture<Void> requireReady(long learnerId, long deadlineNanos) {
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public CompletableFuture<Void> settled(long memberId, long deadlineNanos) {
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public long newMemberId() {
-        return 42;
-    }
-
-    @Override
-    public boolean hasPeerCertificate() {
-        return false;
-    }
-
-    @Override
-    public int maxLearners() {
-        return 1;
-    }
-
-    @Override
-    public long diskBytes(DeleteRangeRequest range) {
-        return deletionBytes;
-    }
-
-    @Override
-    public boolean isDiskFreeFor(long bytes) {
-        return bytes <= roomBytes;
-    }
-
-    @Override
-    public boolean hasSpaceFor(long costBytes) {
-        return costBytes <= roomBytes;
-    }
-
-    @Override
     public CompletableFuture<Void> raiseAlarm(long deadlineNanos) {
         alarms = List.of(AlarmMember.newBuilder()
                 .setMemberID(MEMBER_ID)
@@ -320,41 +343,23 @@ public final class FakeNode
         return CompletableFuture.completedFuture(null);
     }
 
-    @Override
-    public CompletableFuture<Void> compactFiles() {
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public CompletableFuture<BackupChunkSource> openBackup(boolean forEtcdsClient) {
-        BackupChunkSource taken = backup;
+    public CompletableFuture<BackupPieces> openBackup(boolean forEtcdsClient) {
+        BackupPieces taken = backup;
         return taken == null
                 ? CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS))
                 : CompletableFuture.completedFuture(taken);
     }
 
-    @Override
     public CompletableFuture<Void> moveLeader(long memberId, long deadlineNanos) {
         leader = memberId;
         return CompletableFuture.completedFuture(null);
     }
 
-    @Override
-    public long wallMillis() {
-        return 0;
-    }
-
-    @Override
     public void setLogLevel(String level) {
         if (!level.equals("debug")) {
             throw new IllegalArgumentException("no level \"" + level + "\"");
         }
         steps.add(level);
-    }
-
-    @Override
-    public long quotaBytes() {
-        return 0;
     }
 
     @Override
@@ -758,6 +763,21 @@ public final class FakeNode
     @Override
     public List<AlarmMember> alarms() {
         return alarms;
+    }
+
+    @Override
+    public List<AlarmMember> raisedAlarms() {
+        return alarms;
+    }
+
+    @Override
+    public boolean isCatchingUp() {
+        return false;
+    }
+
+    @Override
+    public EtcdApiVersion etcdVersion() {
+        return EtcdApiVersion.DEFAULT;
     }
 
     @Override

@@ -2,12 +2,14 @@ package io.lockstep.node.boot.metrics;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.node.rpc.ReadViewProvider;
+import io.lockstep.node.state.mvcc.ReadViewProvider;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.state.apply.AppliedChanges;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.mvcc.OperationCounters;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.ReadViewProvider;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

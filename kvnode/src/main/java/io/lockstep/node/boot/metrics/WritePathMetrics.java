@@ -1,11 +1,13 @@
 package io.lockstep.node.boot.metrics;
 
-import io.lockstep.node.rpc.SharedPrefixWaiters;
+import io.lockstep.node.site.share.SharedPrefixWaiters;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.serve.propose.AckAllTracker;
 import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.serve.propose.Proposer.Total;
 import io.lockstep.node.serve.read.ReadGate;
+import io.lockstep.node.site.share.SharedPrefixWaiters;
 
 /** Metrics of writes and of ReadIndex rounds, under etcd's names where they mean the same. */
 public final class WritePathMetrics {

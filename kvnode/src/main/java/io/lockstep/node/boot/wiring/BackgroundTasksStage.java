@@ -1,14 +1,37 @@
 package io.lockstep.node.boot.wiring;
 
+import io.lockstep.api.StatusResponse;
+import io.lockstep.node.archive.write.Archiver;
 import io.lockstep.node.boot.metrics.MemberLagMetrics;
+import io.lockstep.node.boot.metrics.MemberMetrics;
 import io.lockstep.node.boot.metrics.ShareMetrics;
 import io.lockstep.node.boot.metrics.SlowPartMetrics;
+import io.lockstep.node.boot.ports.NodeTls;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.rpc.metrics.CallbackMetrics;
+import io.lockstep.node.datadir.identity.NodeIdentity;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
+import io.lockstep.node.rpc.node.MemberMaintenance;
+import io.lockstep.node.serve.members.JoinRequestHandler;
 import io.lockstep.node.serve.members.LeadershipTransfers;
+import io.lockstep.node.serve.members.LocalMember;
+import io.lockstep.node.serve.members.MemberListRelay;
+import io.lockstep.node.serve.members.MembershipChanges;
 import io.lockstep.node.serve.members.MembershipReconciler;
+import io.lockstep.node.serve.upkeep.ClockSkewMonitor;
+import io.lockstep.node.serve.upkeep.DeduplicationExpiryTask;
+import io.lockstep.node.serve.upkeep.StateHashExchange;
+import io.lockstep.node.site.SiteCoordinator;
 import io.lockstep.node.site.follow.SourceFollower;
+import io.lockstep.node.site.role.LocalSiteContext;
+import io.lockstep.node.site.role.RoleChangeHandler;
+import io.lockstep.node.site.role.SourceSitePoller;
+import io.lockstep.node.site.role.StandbyMember;
+import io.lockstep.node.site.role.TimelineInitializer;
+import io.lockstep.node.site.share.LocalSharingNode;
+import io.lockstep.node.site.share.ShareLinkReporter;
 import io.lockstep.node.site.share.ShareLinkSupervisor;
+import io.lockstep.node.site.source.RemoteSiteClients;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,20 +40,24 @@ import java.util.Optional;
 /** The third stage of a node's start: its background tasks, and the timer that drives them and all deadlines. */
 final class BackgroundTasksStage {
     final MaintenanceTasks maintenanceTasks;
-    final MaintenanceAdapter maintenance;
-    final MembershipAdapter members;
-    final SiteRoleAdapter sites;
-    final SharedPrefixAdapter shares;
+    final MemberMaintenance maintenance;
+    final MembershipChanges members;
+    final SiteCoordinator sites;
+    final ShareLinkReporter shares;
     final TickScheduler scheduler;
 
     BackgroundTasksStage(StartupContext context, StorageStage storage, ReplicationStage replication)
             throws IOException {
         NodeConfig config = context.config();
         CloseableStack parts = context.parts();
+        LocalMember member = replication.member;
         maintenanceTasks = parts.opened(new MaintenanceTasks(config, storage, replication));
-        CorruptionCheckAdapter corruptionCheck = parts.opened(
-                new CorruptionCheckAdapter(storage, replication, config.upkeep().corruptCheckInterval()));
-        ClockSkewMonitor clocks = new ClockSkewMonitor(storage, replication);
+        StateHashExchange corruptionCheck = parts.opened(new StateHashExchange(
+                member,
+                maintenanceTasks.alarms,
+                config.upkeep().corruptCheckInterval(),
+                task -> MaintenanceTasks.newThread(task, "lockstep-compare")));
+        ClockSkewMonitor clocks = new ClockSkewMonitor(member);
         LeadershipTransfers transfers = new LeadershipTransfers(replication.group);
         BackupCheckpoints backups = parts.opened(new BackupCheckpoints(
                 storage.directory,
@@ -38,29 +65,44 @@ final class BackgroundTasksStage {
                 storage.state::freeze,
                 Optional.of(ComponentConfigs.etcdVersion(config))
                         .filter(version -> config.ports().etcdSnapshots())));
-        maintenance = new MaintenanceAdapter(
-                maintenanceTasks.defragmenter,
-                transfers,
-                backups,
+        Optional<Archiver> archiver = ArchiverFactory.start(context, storage, replication);
+        maintenance = new MemberMaintenance(
+                maintenanceTasks.defragmenter::compactFiles,
+                backups::open,
+                transfers::move,
                 context.logLevel(),
-                clocks,
-                ArchiverFactory.start(context, storage, replication));
-        storage.heaps = maintenanceTasks.heaps::heaps;
-        members = new MembershipAdapter(storage, replication, config, maintenanceTasks.heaps);
-        parts.opened(new MembershipReconciler(members)).start();
-        replication.group.answerJoins(new JoinRequestHandler(config, storage, replication)::answer);
-        SourceFollower follower = parts.opened(new SourceFollower(
-                replication.site, new LocalStandbyAdapter(storage.state, replication), storage.clock));
-        shares = new SharedPrefixAdapter(config, storage.state, replication, maintenanceTasks.space);
-        sites = new SiteRoleAdapter(replication, follower, shares);
-        ShareLinkSupervisor links = parts.opened(shares.links);
-        MemberLagMetrics lag = new MemberLagMetrics(
-                replication::leads,
-                replication.gate::appliedIndex,
-                replication.submitter::others,
-                replication.groupAdapter::askApplied);
+                clocks::commonMillis,
+                () -> status(archiver, clocks));
 
-        DeduplicationExpiryTask deduplicationExpiry = new DeduplicationExpiryTask(storage.state, replication);
+        storage.heaps = maintenanceTasks.heaps::heaps;
+        members = new MembershipChanges(
+                member,
+                new MembershipChanges.Setup(
+                        config.limits().maxLearners(),
+                        new NodeTls(config).peer().isPresent()),
+                maintenanceTasks.heaps::heaps,
+                new MemberListRelay(member, () -> storage.identity.adviceIfUnlisted(config)));
+        members.start();
+        parts.opened(new MembershipReconciler(member, NodeIdentity::address)).start();
+        replication.group.answerJoins(new JoinRequestHandler(config, storage.identity.clusterId(), member)::answer);
+
+        SiteCoordinator.Parts siteParts = siteParts(parts, replication);
+        LocalSharingNode sharing = new LocalSharingNode(
+                member,
+                replication.localSiteContext,
+                replication::leadsAllSites,
+                replication.submitter,
+                maintenanceTasks.space);
+        ShareLinkSupervisor links = parts.opened(
+                new ShareLinkSupervisor(sharing, config.site(), replication.clientLoops, config.maxClockDrift()));
+        shares = new ShareLinkReporter(member, links);
+        shares.start();
+        sites = new SiteCoordinator(member, siteParts, shares);
+        sites.start();
+
+        MemberLagMetrics lag = new MemberLagMetrics(
+                member::leads, replication.gate::appliedIndex, member::others, replication.groupHandle::askApplied);
+        DeduplicationExpiryTask deduplicationExpiry = new DeduplicationExpiryTask(member);
 
         scheduler = parts.opened(new TickScheduler()); // opened last, so that it closes before the parts that it drives
         List<TickScheduler.TickListener> ticked = new ArrayList<>(replication.ticked());
@@ -81,11 +123,33 @@ final class BackgroundTasksStage {
         SlowPartMetrics.register(
                 context.metrics(), storage.identity.memberId(), replication.group.latencies()::slowParts);
         CallbackMetrics metrics = new CallbackMetrics(context.metrics());
-        members.register(metrics);
-        maintenanceTasks.space.register(metrics);
-        clocks.register(metrics);
-        deduplicationExpiry.register(metrics);
-        sites.register(metrics, storage.state);
-        new ShareMetrics(context.metrics(), shares::shares, links).register();
+        MemberMetrics.registerMembers(metrics, member);
+        MemberMetrics.registerUpkeep(metrics, maintenanceTasks.space, clocks, storage.state);
+        MemberMetrics.registerSite(metrics, sites, siteParts, storage.state);
+        new ShareMetrics(context.metrics(), storage.state::shares, links).register();
+    }
+
+    private static SiteCoordinator.Parts siteParts(CloseableStack parts, ReplicationStage replication) {
+        LocalMember member = replication.member;
+        LocalSiteContext self = replication.localSiteContext;
+        RemoteSiteClients others = replication.site;
+        SourceFollower follower = parts.opened(new SourceFollower(
+                others, new StandbyMember(member, self, others, replication.userCopier), member.clock()));
+        return new SiteCoordinator.Parts(
+                self,
+                others,
+                replication.leadershipGuard,
+                new RoleChangeHandler(self, others),
+                new SourceSitePoller(member::leads, self, others, replication.userCopier, follower),
+                new TimelineInitializer(member::leads, self, others),
+                follower);
+    }
+
+    private StatusResponse status(Optional<Archiver> archiver, ClockSkewMonitor clocks) {
+        StatusResponse.Builder status = StatusResponse.newBuilder();
+        archiver.ifPresent(own -> status.setArchiveLagMillis(own.lagMillis()).setArchiveProblem(own.problem()));
+        return status.setSpaceWarning(maintenanceTasks.stateSize.warning())
+                .setClockWarning(clocks.warning())
+                .build();
     }
 }

@@ -13,7 +13,6 @@ import io.lockstep.node.datadir.backup.ReadProgressListener;
 import io.lockstep.node.datadir.identity.NodeIdentity;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.BackupChunkSource;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
@@ -86,11 +85,11 @@ final class BackupCheckpoints implements AutoCloseable {
      *
      * @param confirmed whether this member is known to have every acknowledged write
      */
-    CompletableFuture<BackupChunkSource> open(boolean confirmed, boolean forEtcdsClient) {
+    CompletableFuture<BackupPieces> open(boolean confirmed, boolean forEtcdsClient) {
         return CompletableFuture.supplyAsync(() -> make(confirmed, forEtcdsClient), threads);
     }
 
-    private BackupChunkSource make(boolean confirmed, boolean forEtcdsClient) {
+    private BackupPieces make(boolean confirmed, boolean forEtcdsClient) {
         Path checkpoint = directory.resolve(Integer.toString(made.incrementAndGet()));
         try {
             PosixFiles.createRestrictedDirectories(directory);
@@ -142,7 +141,7 @@ final class BackupCheckpoints implements AutoCloseable {
         }
     }
 
-    private final class Open implements BackupChunkSource {
+    private final class Open implements BackupPieces {
         private final Path checkpoint;
         private final BackupPieces streamer;
 

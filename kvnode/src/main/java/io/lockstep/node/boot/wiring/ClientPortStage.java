@@ -3,22 +3,30 @@ package io.lockstep.node.boot.wiring;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.version.Version;
 import io.lockstep.node.boot.metrics.CertificateMetrics;
+import io.lockstep.node.boot.metrics.MemberMetrics;
 import io.lockstep.node.boot.metrics.ProcessCollector;
 import io.lockstep.node.boot.metrics.RefusalMetrics;
 import io.lockstep.node.boot.metrics.WatchMetrics;
 import io.lockstep.node.boot.metrics.WritePathMetrics;
 import io.lockstep.node.boot.ports.ListenAddresses;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.PermissionMonitor;
-import io.lockstep.node.rpc.ReadViewProvider;
-import io.lockstep.node.rpc.SecurityLog;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.rpc.auth.PermissionMonitor;
+import io.lockstep.node.state.mvcc.ReadViewProvider;
+import io.lockstep.node.rpc.audit.SecurityLog;
 import io.lockstep.node.rpc.limit.LargeResponseSpooler;
 import io.lockstep.node.rpc.metrics.CallbackMetrics;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
+import io.lockstep.node.rpc.limit.LargeResponseSpooler;
+import io.lockstep.node.rpc.audit.SecurityLog;
+import io.lockstep.node.rpc.auth.PermissionMonitor;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.port.ClientPort;
 import io.lockstep.node.serve.members.MemberAttributesPublisher;
 import io.lockstep.node.serve.members.PeerUrlPublisher;
+import io.lockstep.node.serve.members.RaftNodeStatus;
 import io.lockstep.node.serve.read.StalenessProvider;
+import io.lockstep.node.state.mvcc.ReadViewProvider;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +54,7 @@ final class ClientPortStage {
         registerMetrics(context, storage, replication);
         LargeResponseSpooler spooler = parts.opened(new LargeResponseSpooler(
                 DataDirEntry.ANSWERS.in(storage.directory),
-                LargeResponseSpooler.Limits.defaults(2 * background.maintenanceTasks.space.minFreeBytes()),
+                LargeResponseSpooler.Limits.defaults(2 * storage.disks.ofState().minFreeBytes()),
                 context.admission()));
         port = parts.opened(ClientPort.start(
                 ComponentConfigs.clientPort(config),
@@ -80,13 +88,19 @@ final class ClientPortStage {
                 storage.identity.memberId(),
                 Version.TEXT,
                 replication.submitter,
-                replication.leases,
+                storage.leaseClock,
+                replication.keepAlives,
+                ComponentConfigs.minLeaseTtlSeconds(context.config().electionTimeout()),
                 replication.gate,
                 replication.decorators.wrap(views, FaultInjectionDecorator::views),
                 replication.decorators.<StalenessProvider>wrap(
                         replication.boundRefresher, FaultInjectionDecorator::staleness),
                 storage.watches,
-                new NodeStatusAdapter(storage, replication, caughtUp, ComponentConfigs.etcdVersion(context.config())),
+                new RaftNodeStatus(
+                        replication.member,
+                        new RaftNodeStatus.Observers(replication.leadership, replication.groupHandle),
+                        caughtUp,
+                        ComponentConfigs.etcdVersion(context.config())),
                 background.maintenanceTasks.space,
                 background.maintenance,
                 background.members,
@@ -107,7 +121,7 @@ final class ClientPortStage {
         CallbackMetrics metrics = new CallbackMetrics(registry);
         WritePathMetrics.register(metrics, replication.proposer, replication.ackTracker, replication.gate);
         WritePathMetrics.register(metrics, replication.shareWaiters);
-        LeaseRenewerAdapter.register(
+        MemberMetrics.registerLeases(
                 metrics, storage.leaseClock, replication.expirer, replication.leaseAges.extender());
         WatchMetrics.register(metrics, storage.watches);
         metrics.counter(

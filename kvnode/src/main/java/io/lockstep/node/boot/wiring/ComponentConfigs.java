@@ -36,6 +36,7 @@ import io.lockstep.node.serve.watch.WatchLimits;
 import io.lockstep.node.state.apply.StateConfig;
 import io.lockstep.node.state.apply.StateLimits;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -188,5 +189,10 @@ final class ComponentConfigs {
                 HttpLimits.of(limits),
                 new HttpAccessConfig(http.origins(), http.hosts(), http.gateway(), http.strictJson()),
                 new ClientPortConfig.Pings(pings.interval(), pings.timeout()));
+    }
+
+    /** The minimum TTL, as in etcd: one and a half election timeouts, rounded up to whole seconds. */
+    static long minLeaseTtlSeconds(Duration electionTimeout) {
+        return (electionTimeout.multipliedBy(3).dividedBy(2).toMillis() + 999) / 1000;
     }
 }

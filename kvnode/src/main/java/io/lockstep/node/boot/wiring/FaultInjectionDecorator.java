@@ -1,10 +1,10 @@
 package io.lockstep.node.boot.wiring;
 
-import io.lockstep.node.rpc.ReadViewProvider;
 import io.lockstep.node.serve.propose.FeatureLevelGate;
 import io.lockstep.node.serve.read.ReadPositionQuery;
 import io.lockstep.node.serve.read.StalenessBound;
 import io.lockstep.node.serve.read.StalenessProvider;
+import io.lockstep.node.state.mvcc.ReadViewProvider;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.BiFunction;

@@ -27,7 +27,7 @@ final class IdleDetector {
                 || replication.ackTracker.waiting() > 0
                 || replication.gate.hasWaitingReads()
                 || replication.boundRefresher.isWanted(nowNanos);
-        if (applied != appliedIndex || hasOtherSites || hasCallers || !replication.groupAdapter.hasLeader()) {
+        if (applied != appliedIndex || hasOtherSites || hasCallers || !replication.groupHandle.hasLeader()) {
             appliedIndex = applied;
             workedNanos = nowNanos;
         }

@@ -8,15 +8,18 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.group.RaftGroup;
-import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
+import io.lockstep.node.serve.members.LocalMember;
 import io.lockstep.node.serve.members.MemberHeapExchange;
 import io.lockstep.node.serve.members.MemberHeapFile;
 import io.lockstep.node.serve.members.MemberMemory;
-import io.lockstep.node.serve.propose.Proposer;
+import io.lockstep.node.serve.upkeep.AlarmProposer;
 import io.lockstep.node.serve.upkeep.AutoCompaction;
+import io.lockstep.node.serve.upkeep.Defragmenter;
 import io.lockstep.node.serve.upkeep.EarlySnapshotTrigger;
 import io.lockstep.node.serve.upkeep.LeaseAgePersister;
 import io.lockstep.node.serve.upkeep.RetentionAgeFile;
+import io.lockstep.node.serve.upkeep.SpaceGuard;
+import io.lockstep.node.serve.upkeep.StateSizeMonitor;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.proto.log.Command;
 import java.io.IOException;
@@ -34,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Builds the seven maintenance tasks of a member, owns their threads, and passes the clock's ticks on to them.
  *
  * <ul>
- *   <li>{@link DiskSpaceAdapter} checks the quota and the free disk space.
+ *   <li>{@link SpaceGuard} checks the quota and the free disk space.
  *   <li>{@link AlarmProposer} raises and disarms alarms.
  *   <li>{@link Defragmenter} rewrites the state's files when an operator asks for it.
  *   <li>{@link EarlySnapshotTrigger} takes a snapshot early if that frees disk space.
@@ -48,16 +51,17 @@ final class MaintenanceTasks implements AutoCloseable {
     /** The capacity of the task queue. It is ample, because at most one task of each kind is queued. */
     private static final int MAX_WAITING = 16;
 
-    final DiskSpaceAdapter space;
+    final SpaceGuard space;
+    final StateSizeMonitor stateSize;
     final Defragmenter defragmenter;
     final MemberHeapExchange heaps;
-    private final AlarmProposer alarms;
+    final AlarmProposer alarms;
     private final EarlySnapshotTrigger snapshotTrigger;
     private final Optional<AutoCompaction> compaction;
     private final LeaseAgePersister leaseAges;
 
     private final ReplicatedState state;
-    private final Proposer proposer;
+    private final LocalMember member;
 
     private final ExecutorService thread = new ThreadPoolExecutor(
             1,
@@ -72,16 +76,19 @@ final class MaintenanceTasks implements AutoCloseable {
 
     MaintenanceTasks(NodeConfig config, StorageStage storage, ReplicationStage replication) throws IOException {
         Upkeep settings = config.upkeep();
-        SnapshotCoordinator snapshots = replication.group.snapshots();
         this.state = storage.state;
-        this.proposer = replication.proposer;
-        var renewing = new SnapshotRenewalAdapter(state, snapshots, ComponentConfigs.keepsLogShort(config));
-        this.snapshotTrigger =
-                new EarlySnapshotTrigger(renewing::sizes, renewing::renew, thread, storage.clock.nanoTime());
-        snapshotTrigger.stagger(snapshots.phase());
-        this.alarms = new AlarmProposer(storage, replication);
-        this.space = new DiskSpaceAdapter(settings, storage, alarms, new DiskSpaceAdapter.Threads(thread, longTasks));
-        this.defragmenter = new Defragmenter(state, snapshots, space, longTasks);
+        this.member = replication.member;
+        this.snapshotTrigger = EarlySnapshotTrigger.of(member, ComponentConfigs.keepsLogShort(config), thread);
+        this.alarms = new AlarmProposer(member);
+        this.stateSize = new StateSizeMonitor(settings, member, alarms, longTasks);
+        this.space = new SpaceGuard(
+                settings.quotaBytes(),
+                new SpaceGuard.Gauges(storage.disks::fullest, stateSize::measure, state::diskBytes),
+                alarms::isNoSpaceRaised,
+                alarms::raiseNoSpace,
+                thread);
+        space.measure();
+        this.defragmenter = new Defragmenter(state, member.group().snapshots(), space, longTasks);
         this.compaction = AutoCompaction.of(
                 settings.compaction(),
                 new AutoCompaction.NodeState(replication::leadsAllSites, state::revision, storage.clock::nanoTime),
@@ -115,7 +122,7 @@ final class MaintenanceTasks implements AutoCloseable {
     private CompletableFuture<?> compact(long revision, long deadlineNanos) {
         CompactionRequest request =
                 CompactionRequest.newBuilder().setRevision(revision).build();
-        return proposer.propose(Command.newBuilder().setByCluster(true).setCompaction(request), deadlineNanos)
+        return member.propose(Command.newBuilder().setCompaction(request), deadlineNanos)
                 .thenApply(result -> {
                     if (result.rejection() != null) {
                         throw new KvException.Rejected(result.rejection());

@@ -242,7 +242,7 @@ public final class Node implements AutoCloseable {
     }
 
     public boolean isLeader() {
-        return running.replication().leads();
+        return running.replication().member.leads();
     }
 
     public long leaderId() {
@@ -264,7 +264,7 @@ public final class Node implements AutoCloseable {
 
     /** The member list that this node has applied, including members that are joining or leaving. */
     public List<MemberRecord> members() {
-        return running.background().members.list();
+        return running.replication().member.members();
     }
 
     /** Pauses the node for a test: all threads that receive, send, answer or apply wait for the latch. */

@@ -6,7 +6,7 @@ import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.boot.metrics.RaftGroupMetrics;
 import io.lockstep.node.boot.ports.ListenAddresses;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.datadir.directory.RaftStateMachineAdapter;
+import io.lockstep.node.datadir.directory.ReplicatedStateMachine;
 import io.lockstep.node.datadir.identity.BootstrapMarkerFile;
 import io.lockstep.node.datadir.identity.NodeIdentity;
 import io.lockstep.node.error.KvError;
@@ -16,13 +16,16 @@ import io.lockstep.node.raft.RaftCallbacks;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.group.RaftGroup;
-import io.lockstep.node.rpc.SharedPrefixWaiters;
 import io.lockstep.node.rpc.kv.SiteFencedSubmitter;
 import io.lockstep.node.serve.expiry.KeepAliveBatcher;
 import io.lockstep.node.serve.expiry.LeaseAgeSync;
 import io.lockstep.node.serve.expiry.LeaseCluster;
 import io.lockstep.node.serve.expiry.LeaseExpirer;
+import io.lockstep.node.serve.expiry.RaftLeaseCluster;
 import io.lockstep.node.serve.expiry.RenewalForwarder;
+import io.lockstep.node.serve.members.LeaderChangeNotifier;
+import io.lockstep.node.serve.members.LocalMember;
+import io.lockstep.node.serve.members.RaftGroupHandle;
 import io.lockstep.node.serve.propose.AckAllTracker;
 import io.lockstep.node.serve.propose.FeatureLevelGate;
 import io.lockstep.node.serve.propose.Proposer;
@@ -38,7 +41,9 @@ import io.lockstep.node.site.role.LocalSiteContext;
 import io.lockstep.node.site.role.SiteLeadershipGuard;
 import io.lockstep.node.site.role.SourceUserCopier;
 import io.lockstep.node.site.role.StandbyCapacity;
+import io.lockstep.node.site.share.SharedPrefixWaiters;
 import io.lockstep.node.site.source.RemoteSiteClients;
+import io.lockstep.node.site.source.SourceRevisionQuery;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.site.SiteRecord;
@@ -48,14 +53,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** The second stage of a node's start: the write path, the read gate, lease expiry, and the Raft group below them. */
 final class ReplicationStage {
-    final MaintenanceClock clock;
     final EventLoops clientLoops;
     final RemoteSiteClients site;
     final LocalSiteContext localSiteContext;
     final SourceUserCopier userCopier;
     final SiteLeadershipGuard leadershipGuard;
 
-    final RaftGroupAdapter groupAdapter;
+    final RaftGroupHandle groupHandle;
     final Proposer proposer;
     final AckAllTracker ackTracker;
     final SharedPrefixWaiters shareWaiters;
@@ -67,13 +71,14 @@ final class ReplicationStage {
     final StalenessBoundRefresher boundRefresher;
 
     final LeaseExpirer expirer;
-    final LeaseRenewerAdapter leases;
+    final KeepAliveBatcher keepAlives;
     final LeaseAgeSync leaseAges;
     private final RenewalForwarder renewals;
 
     final LeaderChangeNotifier leadership;
-    final RaftStateMachineAdapter stateMachine;
+    final ReplicatedStateMachine stateMachine;
     final RaftGroup group;
+    final LocalMember member;
 
     ReplicationStage(StartupContext context, StorageStage storage) throws IOException, RaftStartException {
         long startNanos = System.nanoTime();
@@ -81,13 +86,14 @@ final class ReplicationStage {
         CloseableStack parts = context.parts();
         long memberId = storage.identity.memberId();
         CompletionExecutors completionExecutors = storage.completionExecutors;
-        clock = storage.clock;
+        MaintenanceClock clock = storage.clock;
 
         clientLoops = parts.opened(EventLoops.forClients());
         completionExecutors.serve(clientLoops::current);
         site = parts.opened(new RemoteSiteClients(config.site(), clientLoops));
 
-        groupAdapter = new RaftGroupAdapter(memberId, clock);
+        groupHandle =
+                new RaftGroupHandle(memberId, clock, view -> NodeIdentity.group(view.members(), view.goneMembers()));
         BootstrapMarkerFile bootstrap =
                 BootstrapMarkerFile.of(storage.directory, storage.identity, storage.state.revision());
         proposer = parts.opened(newProposer(context, storage, new Levels(storage, bootstrap.level())));
@@ -95,7 +101,7 @@ final class ReplicationStage {
         double drift = config.maxClockDrift();
         StalenessBound bound = decorators.wrap(new StalenessBound(drift), (each, plain) -> each.bound(plain, drift));
         ReadLimits limits = ReadLimits.of(config.electionTimeout());
-        committed = new CommitIndexQuery(groupAdapter, limits);
+        committed = new CommitIndexQuery(groupHandle, limits);
         ReadPositionQuery query = decorators.<ReadPositionQuery>wrap(committed, FaultInjectionDecorator::query);
         SourceRevisionQuery source = new SourceRevisionQuery(site, storage.state::revision, limits.sourceTimeout());
         gate = parts.opened(new ReadGate(
@@ -120,8 +126,8 @@ final class ReplicationStage {
         leadershipGuard = parts.opened(new SiteLeadershipGuard(localSiteContext, site, gate::awaitCluster));
         boundRefresher = new StalenessBoundRefresher(gate, bound);
 
-        ackTracker = parts.opened(
-                new AckAllTracker(groupAdapter::askApplied, config.electionTimeout(), context.admission()));
+        ackTracker =
+                parts.opened(new AckAllTracker(groupHandle::askApplied, config.electionTimeout(), context.admission()));
         shareWaiters = new SharedPrefixWaiters(
                 completionExecutors.pool(), completionExecutors::forCurrentThread, context.admission());
         submitter = new SiteFencedSubmitter(memberId, proposer, ackTracker, storage.state, leadershipGuard);
@@ -132,28 +138,23 @@ final class ReplicationStage {
         storage.events.connect(new ApplyEventDispatcher.Calls(proposer, gate, this::onView));
         gate.onPublished(new ReadPosition(storage.state.appliedIndex(), storage.state.revision()));
         leadership = new LeaderChangeNotifier(proposer, gate);
-        stateMachine = new RaftStateMachineAdapter(storage.state, storage.disks::hasSpaceForSnapshot);
+        stateMachine = new ReplicatedStateMachine(storage.state, storage.disks::hasSpaceForSnapshot);
         group = parts.opened(startGroup(context, storage));
         completionExecutors.serve(group.messenger()::currentEventLoop);
-        groupAdapter.connect(group, proposer, committed, gate);
+        groupHandle.connect(group, proposer, committed, gate);
         proposer.start(group.sender());
+        member = new LocalMember(memberId, group, storage.state, proposer, gate, clock);
 
-        LeaseCluster cluster = new LeaseClusterAdapter(
-                group,
-                storage.state,
-                gate,
-                leadershipGuard,
+        LeaseCluster cluster = new RaftLeaseCluster(
+                member,
+                leadershipGuard::isFenced,
                 context.admission().connectingClients(),
-                clientLoops::openConnections,
-                memberId);
+                clientLoops::openConnections);
         leaseAges = new LeaseAgeSync(storage.leaseClock, cluster, config.heartbeatInterval(), startNanos);
         renewals = new RenewalForwarder(cluster, submitter::renew);
         group.messenger().handle(LeaseAgeSync.KIND, (from, payload) -> leaseAges.answer(System.nanoTime()));
         group.messenger().handle(RenewalForwarder.KIND, (from, payload) -> renewals.answer(payload, System.nanoTime()));
-        leases = new LeaseRenewerAdapter(
-                storage.leaseClock,
-                new KeepAliveBatcher(renewals::renew, System::nanoTime, context.admission()),
-                LeaseRenewerAdapter.minTtlSeconds(config.electionTimeout()));
+        keepAlives = new KeepAliveBatcher(renewals::renew, System::nanoTime, context.admission());
     }
 
     private record Levels(StorageStage storage, int bootstrapLevel) implements FeatureLevelGate {
@@ -168,7 +169,7 @@ final class ReplicationStage {
                 storage.identity.memberId(),
                 storage.bootId,
                 ProposerLimits.defaults(context.config().electionTimeout()),
-                groupAdapter,
+                groupHandle,
                 decorators.wrap(levels, FaultInjectionDecorator::levels),
                 storage.completionExecutors::forCurrentThread,
                 context.admission());
@@ -200,7 +201,7 @@ final class ReplicationStage {
 
     /** Passes on a view's members, site record and shared prefixes. Called during startup, and then by the apply thread. */
     private void onView(ReadView view) {
-        groupAdapter.onView(view);
+        groupHandle.onView(view);
         site.onRecord(view.site());
         gate.onSite(view.site());
         shareWaiters.onView(view.shares());
@@ -211,7 +212,7 @@ final class ReplicationStage {
         return List.of(
                 proposer::onTick,
                 nowNanos -> gate.onCpuPressure(group.isShortOfCpu(), group.timeoutExtensionNanos()),
-                nowNanos -> gate.onTick(nowNanos, groupAdapter.hasLeader()),
+                nowNanos -> gate.onTick(nowNanos, groupHandle.hasLeader()),
                 boundRefresher::onTick,
                 ackTracker::onTick,
                 shareWaiters::onTick,
@@ -219,7 +220,7 @@ final class ReplicationStage {
                 leaseAges::onTick,
                 expirer::onTick,
                 renewals::onTick,
-                leases.keepAlives()::onTick);
+                keepAlives::onTick);
     }
 
     /**
@@ -227,7 +228,7 @@ final class ReplicationStage {
      * leading site may; a standby gets both from its source.
      */
     private RaftLeadership leadershipOfAllSites() {
-        return site.record().getRole() == SiteRecord.Role.LEADS ? groupAdapter.leadership() : RaftLeadership.NONE;
+        return site.record().getRole() == SiteRecord.Role.LEADS ? groupHandle.leadership() : RaftLeadership.NONE;
     }
 
     /** A leader that may be missing renewals confirms nothing, and the expirer asks again at its next tick. */
@@ -240,10 +241,5 @@ final class ReplicationStage {
     /** Whether this node leads its cluster, and its cluster is the leading site. */
     boolean leadsAllSites() {
         return leadershipOfAllSites().self();
-    }
-
-    /** Whether this node leads its cluster now. */
-    boolean leads() {
-        return group.leadership().self();
     }
 }

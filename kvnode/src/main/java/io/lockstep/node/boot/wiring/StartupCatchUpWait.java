@@ -23,7 +23,7 @@ public record StartupCatchUpWait(Duration forPeers, Duration forPort) {
 
     /** Returns when the client port may open. The result completes when it may take calls. */
     CompletableFuture<Void> await(StartupContext context, StorageStage storage, ReplicationStage replication) {
-        boolean isLearner = replication.groupAdapter.isLearner();
+        boolean isLearner = replication.groupHandle.isLearner();
         // Founders bootstrap together, so one that knows no term has missed nothing.
         boolean bootstraps = storage.identity.address().incarnation() == 0 && replication.group.durableTerm() == 0;
         if (equals(NONE)

@@ -1,6 +1,6 @@
 /**
- * Builds a {@link Node} from its parts, and adapts each part to the interfaces that the others declare. The thread that
- * starts the node builds them; an adapter runs on the thread of its caller.
+ * Builds a {@link Node} from its parts, gives them their threads and ticks, and closes them in the reverse order. The
+ * thread that starts the node builds them.
  */
 @NullMarked
 package io.lockstep.node.boot.wiring;

@@ -134,7 +134,7 @@ public final class OfflineMemberState implements AutoCloseable {
 
     /** Applies the log to the copy of the state. Returns false if the member once had a log that is now missing. */
     private boolean apply(Path directory) throws IOException {
-        OfflineLogReplay log = new OfflineLogReplay(directory, new RaftStateMachineAdapter(state, () -> false));
+        OfflineLogReplay log = new OfflineLogReplay(directory, new ReplicatedStateMachine(state, () -> false));
         long covered = log.installSnapshot(clusterId);
         committed = history();
         if (log.exists()) {

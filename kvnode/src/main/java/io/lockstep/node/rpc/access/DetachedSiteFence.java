@@ -2,8 +2,8 @@ package io.lockstep.node.rpc.access;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.Timeline;

@@ -34,14 +34,14 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.JsonPaths;
-import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
-import io.lockstep.node.rpc.SiteRoleOperations;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.auth.PasswordHasher;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.site.SiteCoordinator;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.auth.RoleCommands;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -62,7 +62,7 @@ public final class AuthService {
 
     private final ReadExecutor reads;
     private final AckLevelWriter writes;
-    private final SiteRoleOperations sites;
+    private final SiteCoordinator sites;
     private final AuthSizeLimit sizeLimit;
     private final PasswordHasher passwords;
     private final AuthenticateHandler authenticateHandler;

@@ -19,8 +19,6 @@ import io.lockstep.api.MemberUpdateRequest;
 import io.lockstep.api.MemberUpdateResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.MemberListRelay;
-import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
@@ -28,6 +26,8 @@ import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.serve.members.MemberListRelay;
 import io.lockstep.node.state.apply.MembershipQuorumChecks;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.AddMember;
@@ -103,7 +103,7 @@ public final class ClusterService {
                 .setMemberId(id)
                 .addAllPeerUrls(urls)
                 .setLearner(request.getIsLearner())
-                .setMaxLearners(services.members().maxLearners())
+                .setMaxLearners(services.members().setup().maxLearners())
                 .build();
         return change(Command.newBuilder().setAddMember(add), call)
                 .thenApply(list -> MemberAddResponse.newBuilder()
@@ -157,7 +157,7 @@ public final class ClusterService {
                 .setMemberId(memberId)
                 .addAllPeerUrls(urls)
                 .setMoves(true)
-                .setBeginsTls(hasTls && !services.members().hasPeerCertificate());
+                .setBeginsTls(hasTls && !services.members().setup().hasPeerCertificate());
     }
 
     private CompletableFuture<MemberPromoteResponse> memberPromote(MemberPromoteRequest request, RpcCall call) {

@@ -27,13 +27,13 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.serve.members.NodeStatus;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -110,7 +110,7 @@ public final class MaintenanceService {
         long leader = node.leaderId();
         ClusterFeatureLevel level = node.level();
         EtcdApiVersion version = node.etcdVersion();
-        return StatusResponse.newBuilder(services.maintenance().archiveStatus())
+        return StatusResponse.newBuilder(services.maintenance().status().get())
                 .setHeader(header)
                 .setVersion(version.text())
                 .setLockstepVersion(services.productVersion())
@@ -124,8 +124,6 @@ public final class MaintenanceService {
                 .setIsLearner(node.isLearner())
                 .setStorageVersion(version.series().text())
                 .setDbSizeQuota(services.quota().quotaBytes())
-                .setSpaceWarning(services.quota().warning())
-                .setClockWarning(services.maintenance().clockWarning())
                 .addAllSlowMembers(node.slowMembers())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setFeatureLevel(level.inUse())
@@ -181,14 +179,15 @@ public final class MaintenanceService {
 
     /** Rewrites the state's files. Only the client's deadline ends the wait, and the work continues even then. */
     private CompletableFuture<DefragmentResponse> defragment(DefragmentRequest request, RpcCall call) {
-        CompletableFuture<Void> done = services.maintenance().compactFiles();
+        CompletableFuture<Void> done = services.maintenance().defragment().get();
         call.propagateCancellationTo(done);
         return done.thenApply(compacted -> DefragmentResponse.getDefaultInstance());
     }
 
     private CompletableFuture<MoveLeaderResponse> moveLeader(MoveLeaderRequest request, RpcCall call) {
         return services.maintenance()
-                .moveLeader(request.getTargetID(), call.deadlineNanos())
+                .leaderMover()
+                .move(request.getTargetID(), call.deadlineNanos())
                 .thenApply(moved -> MoveLeaderResponse.getDefaultInstance());
     }
 

@@ -10,14 +10,16 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
-import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
-import io.lockstep.node.rpc.SiteRoleOperations;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.site.SiteCoordinator;
+import io.lockstep.node.site.role.RoleChangeHandler;
+import io.lockstep.node.site.role.SourceUserCopier;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.SetSite;
@@ -55,13 +57,15 @@ public final class SitesService {
     /** How often a change is checked and proposed, if concurrent changes keep invalidating it. */
     private static final int MAX_TRIES = 3;
 
-    private final SiteRoleOperations sites;
+    private final SiteCoordinator sites;
+    private final RoleChangeHandler roleChanges;
     private final Authorization authorization;
     private final ReadExecutor reads;
     private final AckLevelWriter writes;
 
     public SitesService(NodeServices services, ReadExecutor reads, AckLevelWriter writes) {
         this.sites = services.sites();
+        this.roleChanges = sites.roleChanges();
         this.authorization = new Authorization(services);
         this.reads = reads;
         this.writes = writes;
@@ -137,31 +141,31 @@ public final class SitesService {
 
     private CompletableFuture<SiteStatusResponse> follow(FollowSiteRequest request, RpcCall call) {
         CompletableFuture<String> warning = new CompletableFuture<>();
-        return changed(() -> sites.follow(request, warning::complete), call)
+        return changed(() -> roleChanges.follow(request, warning::complete), call)
                 .thenApply(status -> with(warning.getNow(""), status));
     }
 
     private CompletableFuture<SiteStatusResponse> yieldTo(YieldSiteRequest request, RpcCall call) {
-        return changed(() -> sites.yieldTo(request.getTo()), call);
+        return changed(() -> roleChanges.yieldTo(request.getTo()), call);
     }
 
     private CompletableFuture<SiteStatusResponse> register(RegisterSiteRequest request, RpcCall call) {
-        return changed(() -> sites.register(request), call);
+        return changed(() -> roleChanges.register(request), call);
     }
 
     private CompletableFuture<SiteStatusResponse> decline(DeclineSiteRequest request, RpcCall call) {
-        return changed(() -> CompletableFuture.completedFuture(sites.decline(request.getEpoch())), call);
+        return changed(() -> CompletableFuture.completedFuture(roleChanges.decline(request.getEpoch())), call);
     }
 
     private CompletableFuture<SiteStatusResponse> finishUpgrade(FinishUpgradeRequest request, RpcCall call) {
-        return changed(() -> CompletableFuture.completedFuture(sites.finishUpgrade()), call);
+        return changed(() -> CompletableFuture.completedFuture(roleChanges.finishUpgrade()), call);
     }
 
     private CompletableFuture<SiteStatusResponse> detach(DetachSiteRequest request, RpcCall call) {
         return reads.ofCluster(call, ReadExecutor.Cost.POINT, (view, header) -> view.site())
-                .thenCompose(before -> changed(() -> CompletableFuture.completedFuture(sites.detach()), call)
+                .thenCompose(before -> changed(() -> CompletableFuture.completedFuture(roleChanges.detach()), call)
                         .thenCompose(status -> before.hasSource()
-                                ? sites.leave(before.getSource()).thenApply(warning -> with(warning, status))
+                                ? roleChanges.leave(before.getSource()).thenApply(warning -> with(warning, status))
                                 : CompletableFuture.completedFuture(status)));
     }
 
@@ -175,7 +179,8 @@ public final class SitesService {
         return reads.ofCluster(call, ReadExecutor.Cost.SCAN, (view, header) -> {
             SiteUsers users = view.permissions().all();
             SiteUsersResponse.Builder answer = SiteUsersResponse.newBuilder().setHeader(header);
-            return (sites.isUpToDate(request, users) ? answer : answer.setUsers(users)).build();
+            boolean isUpToDate = request.getKnownDigest().equals(SourceUserCopier.digest(users));
+            return (isUpToDate ? answer : answer.setUsers(users)).build();
         });
     }
 

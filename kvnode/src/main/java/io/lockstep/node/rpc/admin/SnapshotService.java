@@ -11,16 +11,16 @@ import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.version.EtcdApiVersion;
+import io.lockstep.node.datadir.backup.BackupPieces;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.BackupChunkSource;
-import io.lockstep.node.rpc.MemberMaintenance;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.kv.BackpressuredStreamSender;
 import io.lockstep.node.rpc.kv.ReadExecutor;
+import io.lockstep.node.rpc.node.MemberMaintenance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -43,14 +43,14 @@ public final class SnapshotService {
     /** A backup keeps old files of the state on disk, so only two run at a time. */
     private static final BudgetLimits LIMITS = new BudgetLimits(2, 64, Duration.ofSeconds(60));
 
-    private final Function<StreamCall<?>, CompletableFuture<BackupChunkSource>> backups;
+    private final Function<StreamCall<?>, CompletableFuture<BackupPieces>> backups;
     private final Executor readPool;
     private final String storageVersion;
     private final Budget running;
 
     /** @param backups opens a new backup for each stream, usually with {@link #openCurrent} */
     public SnapshotService(
-            Function<StreamCall<?>, CompletableFuture<BackupChunkSource>> backups,
+            Function<StreamCall<?>, CompletableFuture<BackupPieces>> backups,
             Executor readPool,
             AdmissionControl admission,
             EtcdApiVersion version) {
@@ -64,7 +64,7 @@ public final class SnapshotService {
      * Opens a backup once this member could serve a read of keys. Unlike in etcd, a partitioned member or standby thus
      * makes no backup, which would replace a newer one. The call's metadata can ask for a weaker consistency.
      */
-    public static CompletableFuture<BackupChunkSource> openCurrent(
+    public static CompletableFuture<BackupPieces> openCurrent(
             StreamCall<?> call, ReadExecutor reads, MemberMaintenance member) {
         // Lockstep's own clients don't name themselves, and they must never get less than a full backup.
         boolean forEtcdsClient = !call.opened().caller().usesGrpcJava();
@@ -75,8 +75,7 @@ public final class SnapshotService {
                                     KvError.BACKUP_NOT_CURRENT, failed.error().text())
                             : new CompletionException(KvException.causeOf(failure));
                 })
-                .thenCompose(isCurrent ->
-                        isCurrent ? member.openBackup(forEtcdsClient) : member.openStaleBackup(forEtcdsClient));
+                .thenCompose(isCurrent -> member.backups().open(isCurrent, forEtcdsClient));
     }
 
     public List<RpcDefinition> rpcs() {
@@ -121,7 +120,7 @@ public final class SnapshotService {
                 });
     }
 
-    private record Pieces(BackupChunkSource backup, Budget.Permit permit, String storageVersion)
+    private record Pieces(BackupPieces backup, Budget.Permit permit, String storageVersion)
             implements BackpressuredStreamSender.Source<SnapshotResponse> {
         @Override
         public @Nullable SnapshotResponse next() throws IOException {

@@ -2,11 +2,11 @@ package io.lockstep.node.rpc.batch;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.DiskQuota;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.LargeDeleteRangeHandler;
 import io.lockstep.node.rpc.kv.WriteCommandFactory;
+import io.lockstep.node.serve.upkeep.SpaceGuard;
 import io.lockstep.node.state.apply.CommandKind;
 import io.lockstep.node.state.writer.StoredWriteOutcomes;
 import io.lockstep.proto.batch.BatchMessages;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionException;
  * Validates each write of a batch like a plain call. An invalid write still goes into the log, as a rejection, because
  * another member with other settings or more space may have executed an earlier attempt.
  */
-record BatchValidator(WriteCommandFactory commands, Authorization authorization, DiskQuota quota) {
+record BatchValidator(WriteCommandFactory commands, Authorization authorization, SpaceGuard quota) {
     CompletableFuture<List<BatchedWrite>> check(List<Write> writes, RpcCall call) {
         if (writes.isEmpty() || writes.size() > BatchMessages.MAX_WRITES) {
             throw new KvException.Rejected(

@@ -3,7 +3,7 @@ package io.lockstep.node.rpc.call;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.lockstep.node.base.admission.SlowClients;
-import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcLimits;

@@ -6,7 +6,7 @@ import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.admission.SlowClients;
-import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.call.Calls;

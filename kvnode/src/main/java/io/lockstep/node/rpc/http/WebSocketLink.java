@@ -77,11 +77,7 @@ final class WebSocketLink extends ConnectionLink {
             return;
         }
         WebSocketLink link = new WebSocketLink(http.channel, http.router());
-        link.channel.pipeline().remove(http.handler).addLast(new WebSocketPingHandler(), link.handler);
-        link.begin(request);
-        link.setIdle(true);
-        link.holdRequest(0, false);
-        new JsonStreamExchange(link, route, withToken(request.headers())).start();
+        link.channel.pipeline().addLast(new WebSocketPingHandler(), link.handler);
         FullHttpRequest whole = new DefaultFullHttpRequest(
                 request.protocolVersion(),
                 request.method(),
@@ -90,6 +86,11 @@ final class WebSocketLink extends ConnectionLink {
                 request.headers(),
                 EmptyHttpHeaders.INSTANCE);
         handshaker.handshake(link.channel, whole).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+link.channel.pipeline().remove(http.handler);
+        link.begin(request);
+        link.setIdle(true);
+        link.holdRequest(0, false);
+        new JsonStreamExchange(link, route, withToken(request.headers())).start();
     }
 
     private static HttpHeaders withToken(HttpHeaders given) {

@@ -18,18 +18,22 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
-import io.lockstep.node.rpc.CommandSubmitter;
-import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.ReadViewProvider;
+import io.lockstep.node.serve.propose.CommandSubmitter;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.state.mvcc.ReadViewProvider;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.response.EncodedRangeResponse;
+import io.lockstep.node.rpc.response.EncodedRangeResponse;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.serve.propose.CommandSubmitter;
 import io.lockstep.node.state.mvcc.OperationCounters;
 import io.lockstep.node.state.mvcc.PairBuffer;
 import io.lockstep.node.state.mvcc.RangeResult;
 import io.lockstep.node.state.mvcc.ReadOnlyTxn;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.ReadViewProvider;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.lockstep.node.state.mvcc.TxnPlan;
@@ -67,8 +71,7 @@ public final class KvService {
         this.operations = services.operations();
         this.log = services.submitter();
         this.largeDeleteRangeHandler = new LargeDeleteRangeHandler(writes, services.quota());
-        this.times =
-                new RevisionAtTimeHandler(reads, () -> services.maintenance().wallMillis());
+        this.times = new RevisionAtTimeHandler(reads, services.maintenance().wallMillis());
     }
 
     public List<RpcDefinition> rpcs() {

@@ -4,8 +4,8 @@ import io.lockstep.api.Ack;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.DiskQuota;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.serve.upkeep.SpaceGuard;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.DeletionBounds;
 import java.time.Duration;
@@ -34,15 +34,15 @@ public final class LargeDeleteRangeHandler {
     private static final long SURELY_LARGE_BYTES = 128L << 20;
 
     private final AckLevelWriter writes;
-    private final DiskQuota quota;
+    private final SpaceGuard quota;
 
-    LargeDeleteRangeHandler(AckLevelWriter writes, DiskQuota quota) {
+    LargeDeleteRangeHandler(AckLevelWriter writes, SpaceGuard quota) {
         this.writes = writes;
         this.quota = quota;
     }
 
     /** Allows the first write of a batch to become a large deletion. A batch is proposed once, so the apply thread chooses. */
-    public static void allow(Command.Builder deletion, DiskQuota quota, RpcCall call) {
+    public static void allow(Command.Builder deletion, SpaceGuard quota, RpcCall call) {
         if (mayBeLarge(deletion.getDeleteRange()) && quota.isDiskFreeFor(quota.diskBytes(deletion.getDeleteRange()))) {
             call.extend(TIMEOUT);
             deletion.setDeletionBounds(BOUNDS);

@@ -4,10 +4,10 @@ import io.lockstep.api.LeaseKeepAliveRequest;
 import io.lockstep.api.LeaseKeepAliveResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.SiteRefusal;
-import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.node.NodeServices;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,7 @@ final class LeaseKeepAliveStream implements StreamListener<LeaseKeepAliveRequest
     private CompletableFuture<Long> renew(long lease) {
         SiteRefusal.requireLeading(services.status().site());
         TtlLeaseAllocator.requireUnshared(lease);
-        return services.leases().renew(lease, call.opened().clientId());
+        return services.keepAlives().renew(lease, call.opened().clientId());
     }
 
     private @Nullable Void answer(

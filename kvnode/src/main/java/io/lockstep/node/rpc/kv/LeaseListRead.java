@@ -3,7 +3,7 @@ package io.lockstep.node.rpc.kv;
 import io.lockstep.api.LeaseLeasesResponse;
 import io.lockstep.api.LeaseStatus;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.rpc.LeaseRenewer;
+import io.lockstep.node.serve.expiry.LeaseClock;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;
@@ -11,7 +11,7 @@ import io.lockstep.node.state.mvcc.SpilledResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the leases in the order in which they expire. A long list goes through a file, one call at a time. */
-record LeaseListRead(LeaseRenewer leases) implements ReadExecutor.Body<LeaseLeasesResponse> {
+record LeaseListRead(LeaseClock leases) implements ReadExecutor.Body<LeaseLeasesResponse> {
     /** What a lease takes on the heap while it is sorted and put into a message. */
     private static final long LEASE_BYTES = 64;
 

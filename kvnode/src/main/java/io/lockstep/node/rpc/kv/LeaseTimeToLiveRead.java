@@ -5,7 +5,7 @@ import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.LeaseTimeToLiveResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.SiteRefusal;
-import io.lockstep.node.rpc.LeaseRenewer;
+import io.lockstep.node.serve.expiry.LeaseClock;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a lease's remaining time, and its keys if they are wanted. A long list of keys goes through a file. */
-record LeaseTimeToLiveRead(LeaseTimeToLiveRequest request, LeaseRenewer leases)
+record LeaseTimeToLiveRead(LeaseTimeToLiveRequest request, LeaseClock leases)
         implements ReadExecutor.Body<LeaseTimeToLiveResponse> {
     @Override
     public LeaseTimeToLiveResponse read(ReadView view, ResponseHeader header) {

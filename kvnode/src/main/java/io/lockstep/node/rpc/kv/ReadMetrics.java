@@ -1,9 +1,11 @@
 package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.ReadPath;
-import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.metrics.CallbackMetrics;
+import io.lockstep.node.rpc.metrics.CallbackMetrics;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;

@@ -2,8 +2,8 @@ package io.lockstep.node.rpc.kv;
 
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.SiteRefusal;
-import io.lockstep.node.rpc.CommandSubmitter;
 import io.lockstep.node.serve.propose.AckAllTracker;
+import io.lockstep.node.serve.propose.CommandSubmitter;
 import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.site.role.SiteLeadershipGuard;
 import io.lockstep.node.state.apply.CommandKind;
@@ -88,13 +88,6 @@ public record SiteFencedSubmitter(
         try (ReadView view = state.acquireView()) {
             return ackTracker.await(
                     view.begunIndex(), others(view), new AckAllTracker.Caller(client, answerBytes, deadlineNanos));
-        }
-    }
-
-    /** The ids of the other members, except those that are leaving, according to this node's member list. */
-    public List<Long> others() {
-        try (ReadView view = state.acquireView()) {
-            return others(view);
         }
     }
 

@@ -6,9 +6,9 @@ import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.proto.batch.BatchMessages;
 import io.lockstep.proto.batch.CounterArithmetic;
 import io.lockstep.proto.batch.TtlLeaseIds;
@@ -87,11 +87,11 @@ public final class WriteCommandFactory {
 
     /** Chooses an id if the client has not, and raises the TTL to this member's minimum. */
     Command.Builder grant(LeaseGrantRequest request, RpcCall call) {
-        leaseLimit.admit(node.leases().leaseCount(), call);
+        leaseLimit.admit(node.leases().leases(), call);
         return Command.newBuilder()
                 .setLeaseGrant(request.toBuilder()
                         .setID(request.getID() == 0 ? LeaseService.anyId() : request.getID())
-                        .setTTL(Math.max(request.getTTL(), node.leases().minTtlSeconds())));
+                        .setTTL(Math.max(request.getTTL(), node.minLeaseTtlSeconds())));
     }
 
     Command.Builder revoke(LeaseRevokeRequest request) {
@@ -109,8 +109,8 @@ public final class WriteCommandFactory {
     }
 
     private LeaseGrantRequest.Builder lease(long wantedSeconds, int bytes, RpcCall call) {
-        leaseLimit.admit(node.leases().leaseCount(), call);
-        long ttl = Math.max(wantedSeconds, node.leases().minTtlSeconds());
+        leaseLimit.admit(node.leases().leases(), call);
+        long ttl = Math.max(wantedSeconds, node.minLeaseTtlSeconds());
         long id = authorization
                 .user(call)
                 .map(user -> ttlLeaseAllocator.idFor(user, ttl, bytes, System.nanoTime()))
@@ -137,7 +137,7 @@ public final class WriteCommandFactory {
         if (add.getTtl() < 0) {
             throw new KvException.Rejected(KvError.TTL_INVALID);
         }
-        long minTtl = node.leases().minTtlSeconds();
+        long minTtl = node.minLeaseTtlSeconds();
         if (add.getTtl() < minTtl) {
             // A put's key may live longer than its TTL, but a longer window would silently lower a rate limit.
             throw new KvException.Rejected(

@@ -1,6 +1,8 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.rpc.limit.FairExecutor;
+import io.lockstep.node.rpc.limit.LargeRequestLimiter;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.RpcMethodTable;
@@ -28,6 +30,7 @@ import io.lockstep.node.rpc.limit.LargeRequestLimiter;
 import io.lockstep.node.rpc.lock.ElectionService;
 import io.lockstep.node.rpc.lock.LockService;
 import io.lockstep.node.rpc.lock.LockWaitQueue;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.share.SharesService;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -5,13 +5,13 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.ShareLinkReporter;
-import io.lockstep.node.rpc.SharedPrefixWaiters;
-import io.lockstep.node.rpc.SiteRoleOperations;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.ReadExecutor;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.site.SiteCoordinator;
+import io.lockstep.node.site.share.ShareLinkReporter;
+import io.lockstep.node.site.share.SharedPrefixWaiters;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.share.SharedPrefixLookup;
 import io.lockstep.proto.share.Peer;
@@ -30,7 +30,7 @@ final class ShareStatusBuilder {
             "the state of the link is unknown, since this site's leader does not answer: see \"kv status\"";
 
     private final ShareLinkReporter links;
-    private final SiteRoleOperations sites;
+    private final SiteCoordinator sites;
     private final SharedPrefixWaiters waiters;
     private final ReadExecutor reads;
     private final Authorization authorization;

@@ -7,15 +7,15 @@ import static io.lockstep.node.rpc.JsonPaths.NO_JSON;
 import static io.lockstep.node.rpc.JsonPaths.json;
 
 import io.lockstep.api.Ack;
-import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
-import io.lockstep.node.rpc.ShareLinkReporter;
-import io.lockstep.node.rpc.SiteRoleOperations;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.rpc.kv.RequestValidator;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.site.SiteCoordinator;
+import io.lockstep.node.site.share.ShareLinkReporter;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.share.PeerRelocationRules;
 import io.lockstep.proto.log.Command;
@@ -42,7 +42,7 @@ public final class SharesService {
     private final ShareStatusBuilder statuses;
     private final ShareLongPollHandler longPolls;
     private final ShareLinkReporter links;
-    private final SiteRoleOperations sites;
+    private final SiteCoordinator sites;
 
     public SharesService(NodeServices services, RequestValidator validator, ReadExecutor reads, AckLevelWriter writes) {
         this.validator = new ShareRequestValidator(validator);

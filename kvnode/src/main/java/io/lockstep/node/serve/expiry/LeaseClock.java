@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The apply thread reports grants and renewals to this class. Any thread may query it.
  */
-public final class LeaseClock implements LeaseListener {
+public class LeaseClock implements LeaseListener {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseClock.class);
 
     /** An ongoing outage is reported on every clock tick, in increments that are smaller than this. */

@@ -1,6 +1,7 @@
 package io.lockstep.node.serve.expiry;
 
 import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.serve.propose.CommandProposer;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.ExpireLease;
@@ -33,7 +34,7 @@ public final class LeaseExpirer {
     private final LeaseClock clock;
     private final Supplier<RaftLeadership> leadership;
     private final LongFunction<? extends CompletableFuture<?>> confirm;
-    private final LeaseCommandProposer proposer;
+    private final CommandProposer proposer;
 
     /** Guarded by this, as is {@link #expiredTotal}. */
     private final ExpiryRateLimiter rateLimiter = new ExpiryRateLimiter();
@@ -48,7 +49,7 @@ public final class LeaseExpirer {
             LeaseClock clock,
             Supplier<RaftLeadership> leadership,
             LongFunction<? extends CompletableFuture<?>> confirm,
-            LeaseCommandProposer proposer) {
+            CommandProposer proposer) {
         this.clock = clock;
         this.leadership = leadership;
         this.confirm = confirm;

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.serve.propose.CommandProposer;
 import io.lockstep.proto.forward.KeepAlive;
 import io.lockstep.proto.forward.RenewRequest;
 import io.lockstep.proto.log.Command;
@@ -57,12 +58,12 @@ public final class RenewalForwarder {
             KvError.TIMEOUT_CONNECTION_LOST);
 
     private final LeaseCluster cluster;
-    private final LeaseCommandProposer proposer;
+    private final CommandProposer proposer;
 
     /** Callers add renewals, the threads that learn the results remove them, and the clock thread resends them. */
     private final Set<Renewal> open = ConcurrentHashMap.newKeySet();
 
-    public RenewalForwarder(LeaseCluster cluster, LeaseCommandProposer proposer) {
+    public RenewalForwarder(LeaseCluster cluster, CommandProposer proposer) {
         this.cluster = cluster;
         this.proposer = proposer;
     }

@@ -1,12 +1,13 @@
 package io.lockstep.node.serve.members;
 
+import io.lockstep.node.base.clock.Deadlines;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.MemberChange;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.RaftMembers;
-import io.lockstep.proto.log.AdvanceMember;
+import io.lockstep.node.raft.group.RaftGroup;
+import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,48 +40,22 @@ public final class MembershipReconciler implements AutoCloseable {
     /** If a new member has received no data for this long, the leader offers it a snapshot again. */
     private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** What the reconciler needs from the node. Any thread may call these methods, and they must not block. */
-    public interface Cluster {
-        long self();
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-        boolean leads();
-
-        /** Returns the member list as this node has applied it. */
-        List<MemberRecord> list();
-
-        PeerAddress addressOf(MemberRecord member);
-
-        /** Returns Raft's configuration, or empty if this member does not lead. */
-        Optional<RaftMembers> configuration();
-
-        boolean reaches(long memberId);
-
-        /** Whether the member has all entries but the last few. */
-        boolean caughtUp(long memberId);
-
-        /** Whether the member has acknowledged no log entry and is not being sent a snapshot. */
-        boolean hasNothing(long memberId);
-
-        CompletableFuture<?> offerSnapshot();
-
-        CompletableFuture<?> change(MemberChange change, PeerAddress member);
-
-        Comparator<Long> fitnessToLead();
-
-        CompletableFuture<?> handOver(long toMemberId);
-
-        CompletableFuture<?> report(AdvanceMember step);
-    }
-
-    private final Cluster cluster;
+    private final LocalMember self;
+    private final RaftGroup group;
+    private final Function<MemberRecord, PeerAddress> addresses;
     private final ScheduledExecutorService thread;
     /** When each new member was last offered a snapshot. Only this class's thread uses this field and the next one. */
     private final Map<Long, Long> offeredNanos = new HashMap<>();
 
     private CompletableFuture<?> underway = CompletableFuture.completedFuture(null);
 
-    public MembershipReconciler(Cluster cluster) {
-        this.cluster = cluster;
+    /** @param addresses returns the address that names a member in Raft */
+    public MembershipReconciler(LocalMember self, Function<MemberRecord, PeerAddress> addresses) {
+        this.self = self;
+        this.group = self.group();
+        this.addresses = addresses;
         this.thread =
                 Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(task, "lockstep-members"));
     }
@@ -93,8 +69,8 @@ public final class MembershipReconciler implements AutoCloseable {
         boolean calm = false;
         try {
             calm = before.isDone()
-                    && cluster.list().stream().allMatch(member -> member.getStage() == MemberRecord.Stage.SETTLED);
-            if (!cluster.leads()) {
+                    && self.members().stream().allMatch(member -> member.getStage() == MemberRecord.Stage.SETTLED);
+            if (!self.leads()) {
                 offeredNanos.clear();
             } else if (underway.isDone()) {
                 step();
@@ -106,14 +82,17 @@ public final class MembershipReconciler implements AutoCloseable {
     }
 
     private void step() {
-        List<MemberRecord> list = cluster.list();
-        Optional<RaftMembers> raft = cluster.configuration();
+        List<MemberRecord> list = self.members();
+        Optional<RaftMembers> raft = group.membership().configuration();
         if (raft.isEmpty()) {
             return;
         }
         MembershipPlanner.PeerStatus peers = new MembershipPlanner.PeerStatus(
-                cluster.self(), cluster::reaches, cluster::caughtUp, cluster.fitnessToLead());
-        MembershipStep step = MembershipPlanner.next(list, raft.get(), cluster::addressOf, peers);
+                self.id(),
+                group.membership()::reaches,
+                self::isCaughtUp,
+                group.transfers().fitnessToLead());
+        MembershipStep step = MembershipPlanner.next(list, raft.get(), addresses, peers);
         if (step instanceof MembershipStep.Nothing) {
             offerAgain(list, raft.get());
             return;
@@ -129,23 +108,36 @@ public final class MembershipReconciler implements AutoCloseable {
     private CompletableFuture<?> make(MembershipStep step) {
         return switch (step) {
             case MembershipStep.Nothing _ -> CompletableFuture.completedFuture(null);
-            case MembershipStep.Report report -> cluster.report(report.step());
-            case MembershipStep.HandOver handOver -> cluster.handOver(handOver.toMemberId());
+            case MembershipStep.Report report ->
+                self.propose(Command.newBuilder().setAdvanceMember(report.step()), Deadlines.after(REPORT_NANOS));
+            case MembershipStep.HandOver handOver -> group.transfers().transferForRemoval(handOver.toMemberId());
             case MembershipStep.Promote promote ->
-                cluster.change(MemberChange.REMOVE_LEARNER, promote.address())
-                        .thenCompose(done -> cluster.change(MemberChange.ADD_VOTER, promote.address()));
+                change(MemberChange.REMOVE_LEARNER, promote.address())
+                        .thenCompose(done -> change(MemberChange.ADD_VOTER, promote.address()));
             case MembershipStep.Change change -> change(change);
         };
     }
 
     private CompletableFuture<?> change(MembershipStep.Change change) {
-        if (change.change() != MemberChange.ADD_LEARNER || !cluster.hasNothing(change.memberId())) {
-            return cluster.change(change.change(), change.address());
+        if (change.change() != MemberChange.ADD_LEARNER || !hasNothing(change.memberId())) {
+            return change(change.change(), change.address());
         }
         // A new member can't start from the first log entry, so a snapshot must exist before the leader sends it
         // anything.
         offeredNanos.put(change.memberId(), System.nanoTime());
-        return cluster.offerSnapshot().thenCompose(done -> cluster.change(change.change(), change.address()));
+        return group.snapshots().offer().thenCompose(done -> change(change.change(), change.address()));
+    }
+
+    private CompletableFuture<?> change(MemberChange change, PeerAddress member) {
+        return group.membership().change(change, member);
+    }
+
+    /** Whether the member has acknowledged no log entry and is not being sent a snapshot. */
+    private boolean hasNothing(long memberId) {
+        return group.membership()
+                .progress(memberId)
+                .filter(progress -> progress.matchedIndex() == 0 && !progress.isInstalling())
+                .isPresent();
     }
 
     /**
@@ -157,13 +149,13 @@ public final class MembershipReconciler implements AutoCloseable {
         for (MemberRecord member : list) {
             long id = member.getMemberId();
             if (member.getIncarnation() > 0
-                    && raft.has(cluster.addressOf(member))
-                    && cluster.reaches(id)
-                    && cluster.hasNothing(id)) {
+                    && raft.has(addresses.apply(member))
+                    && group.membership().reaches(id)
+                    && hasNothing(id)) {
                 long last = offeredNanos.computeIfAbsent(id, first -> now);
                 if (now - last > OFFER_NANOS) {
                     offeredNanos.put(id, now);
-                    underway = cluster.offerSnapshot().exceptionally(failure -> null);
+                    underway = group.snapshots().offer().exceptionally(failure -> null);
                     return;
                 }
             }

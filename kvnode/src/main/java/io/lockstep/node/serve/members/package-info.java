@@ -7,8 +7,8 @@
  * commands. If the leader fails partway through, the next leader compares the list with the configuration and
  * continues.
  *
- * <p>{@code MembershipReconciler} executes the steps on its own thread. The package {@code wiring} connects it to the
- * Raft group.
+ * <p>{@code MembershipReconciler} executes the steps on its own thread. Any thread may call the other classes.
+ * {@code LocalMember} gives background work access to the Raft group and the state, and {@code NodeStatus} reports on them.
  */
 @NullMarked
 package io.lockstep.node.serve.members;

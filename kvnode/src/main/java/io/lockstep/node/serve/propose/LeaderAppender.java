@@ -5,6 +5,7 @@ import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.ProposalListener;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.proto.forward.ForwardRequest;
 import java.util.Optional;
@@ -61,7 +62,7 @@ final class LeaderAppender {
     /** Appends the batch, on the sender thread. The outcome is reported at once or later on a Raft thread. */
     void append(ProposalBatch batch) {
         ProposalBatch.InFlight entry = batch.inFlight();
-        replication.propose(batch.toEntry(), batch.attempt.term, new ReplicatedLog.Outcome() {
+        replication.propose(batch.toEntry(), batch.attempt.term, new ProposalListener() {
             @Override
             public void committed() {
                 long nowNanos = System.nanoTime();
@@ -70,7 +71,16 @@ final class LeaderAppender {
             }
 
             @Override
-            public void failed(KvException failure) {
+            public void failed(KvException.Failed why) {
+                onFailure(why);
+            }
+
+            @Override
+            public void unknown(KvException.Unknown why) {
+                onFailure(why);
+            }
+
+            private void onFailure(KvException failure) {
                 long nowNanos = System.nanoTime();
                 sender.submit(queue -> queue.failed(batch, failure, nowNanos));
                 batch.answerFollowers(ForwardedCommands.encode(failure));

@@ -2,6 +2,7 @@ package io.lockstep.node.serve.propose;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.ProposalListener;
 import io.lockstep.node.raft.RaftLeadership;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -16,7 +17,7 @@ public interface ReplicatedLog {
      * Appends an entry if this node leads in exactly the expected term. Neither blocks nor throws. The outcome is
      * reported by a thread of the log, which must not be blocked, or by the calling thread before this returns.
      */
-    void propose(ByteBuffer entry, long expectedTerm, Outcome outcome);
+    void propose(ByteBuffer entry, long expectedTerm, ProposalListener outcome);
 
     /**
      * Calls the {@link Proposer#onForwarded} of another member.
@@ -40,11 +41,4 @@ public interface ReplicatedLog {
 
     /** The time that entries and commands are stamped with. */
     long wallMillis();
-
-    /** The outcome of one entry: one of the methods is called, at most once. */
-    interface Outcome {
-        void committed();
-
-        void failed(KvException failure);
-    }
 }

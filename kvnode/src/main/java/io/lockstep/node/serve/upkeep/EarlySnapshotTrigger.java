@@ -1,5 +1,9 @@
 package io.lockstep.node.serve.upkeep;
 
+import io.lockstep.node.raft.snapshot.SnapshotCoordinator;
+import io.lockstep.node.serve.members.LocalMember;
+import io.lockstep.node.state.apply.ReplicatedState;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,6 +66,38 @@ public final class EarlySnapshotTrigger {
         this.thread = thread;
         this.lookedNanos = nowNanos;
         this.logNanos = nowNanos;
+    }
+
+    /**
+     * Returns the trigger of a member's snapshots.
+     *
+     * @param keepsLogShort whether a long log may trigger a snapshot
+     */
+    public static EarlySnapshotTrigger of(LocalMember member, boolean keepsLogShort, Executor thread) {
+        SnapshotCoordinator snapshots = member.group().snapshots();
+        EarlySnapshotTrigger trigger = new EarlySnapshotTrigger(
+                () -> measure(member.state(), snapshots, keepsLogShort),
+                cause -> renew(snapshots, cause),
+                thread,
+                member.clock().nanoTime());
+        trigger.stagger(snapshots.phase());
+        return trigger;
+    }
+
+    private static Sizes measure(ReplicatedState state, SnapshotCoordinator snapshots, boolean keepsLogShort) {
+        LongSummaryStatistics files = snapshots.newestFiles();
+        return new Sizes(
+                new Size(files.getCount(), files.getSum()),
+                new Size(state.tables(), state.sizes().totalBytes()),
+                keepsLogShort ? snapshots.laterLogBytes() : 0);
+    }
+
+    private static void renew(SnapshotCoordinator snapshots, Cause cause) {
+        if (cause == Cause.LONG_LOG) {
+            snapshots.saveEarly();
+        } else {
+            snapshots.renew();
+        }
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.lockstep.node.serve.upkeep;
 
+import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.node.base.clock.Deadlines;
+import io.lockstep.node.state.mvcc.KeyRange;
 import io.lockstep.proto.file.FreeSpace;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>A measurement can raise the alarm even if this member receives no writes. Writes through other members and sites
  * also make the state grow, and the Raft log and unrelated files also fill the disk.
  */
-public final class SpaceGuard {
+public class SpaceGuard {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceGuard.class);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -38,10 +40,11 @@ public final class SpaceGuard {
     private static final int LOOKS_PER_LIMIT = 64;
 
     /**
-     * The functions that measure the fullest disk and then the size of the state. Both run on the measuring thread, and
-     * may access the disk.
+     * The functions that measure the fullest disk and then the size of the state run on the measuring thread, and may
+     * access the disk. Any thread may estimate the size of a range.
      */
-    public record Gauges(Supplier<DiskSpace> disk, ToLongFunction<DiskSpace> stateBytes) {}
+    public record Gauges(
+            Supplier<DiskSpace> disk, ToLongFunction<DiskSpace> stateBytes, ToLongFunction<KeyRange> rangeBytes) {}
 
     /** Proposes a command that raises this member's alarm. */
     @FunctionalInterface
@@ -96,6 +99,11 @@ public final class SpaceGuard {
     /** Returns the last measurement of the fullest disk. */
     public DiskSpace disk() {
         return disk;
+    }
+
+    /** Estimates how much of this member's disk the keys of a range use. Any thread may call this. */
+    public long diskBytes(DeleteRangeRequest range) {
+        return gauges.rangeBytes().applyAsLong(KeyRange.of(range.getKey(), range.getRangeEnd()));
     }
 
     /** Returns whether there is space for a write, and if so counts its cost. Any thread may call this. */

@@ -4,6 +4,7 @@ import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.AccessChangeLog;
+import io.lockstep.node.serve.propose.CommandProposer;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.source.SourceClient;
@@ -67,12 +68,6 @@ public record LocalSiteContext(
      * @param allowsOpen the setting {@code site-allow-open}
      */
     public record Security(boolean requiresCertificates, boolean presentsCertificate, boolean allowsOpen) {}
-
-    /** Proposes a command. The future completes once this node has applied it. */
-    @FunctionalInterface
-    public interface CommandProposer {
-        CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
-    }
 
     SiteState state() {
         try (ReadView view = views.get()) {

@@ -40,7 +40,7 @@ import java.util.function.Consumer;
  * Serves operators' requests to change this site's role. Each method asks the other site, lets the rules decide, and
  * returns the change to propose. If its future fails with a {@link KvException}, the role is unchanged.
  */
-public final class RoleChangeHandler {
+public class RoleChangeHandler {
     private static final Duration ANSWER = Duration.ofSeconds(3);
     private static final SiteStatusRequest THOROUGH = SiteStatusRequest.newBuilder()
             .setLinearizable(true)

@@ -1,11 +1,12 @@
 package io.lockstep.node.site.share;
 
-import com.google.protobuf.ByteString;
-import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.Share;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Proposes garbage collection ({@code tend_share}) for one prefix while there is work, one command at a time and
@@ -15,8 +16,8 @@ final class ShareGarbageCollectionLoop {
     /** How often a prefix is checked for expired versions and tombstones, and a failed command is retried. */
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final LocalSharingNode node;
-    private final ByteString prefix;
+    private final BooleanSupplier isDue;
+    private final Supplier<CompletableFuture<?>> propose;
     private final Executor thread;
     private final LongSupplier nanoTime;
 
@@ -24,9 +25,10 @@ final class ShareGarbageCollectionLoop {
     private boolean failed;
     private long checkedNanos;
 
-    ShareGarbageCollectionLoop(LocalSharingNode node, ByteString prefix, Executor thread, LongSupplier nanoTime) {
-        this.node = node;
-        this.prefix = prefix;
+    ShareGarbageCollectionLoop(
+            BooleanSupplier isDue, Supplier<CompletableFuture<?>> propose, Executor thread, LongSupplier nanoTime) {
+        this.isDue = isDue;
+        this.propose = propose;
         this.thread = thread;
         this.nanoTime = nanoTime;
         this.checkedNanos = nanoTime.getAsLong() - PAUSE_NANOS;
@@ -41,10 +43,9 @@ final class ShareGarbageCollectionLoop {
 
     private void check() {
         checkedNanos = nanoTime.getAsLong();
-        if (node.leads() && node.isDue(prefix)) {
+        if (isDue.getAsBoolean()) {
             inFlight = true;
-            node.propose(Command.newBuilder().setTendShare(prefix))
-                    .whenComplete((done, failure) -> thread.execute(() -> onOutcome(failure != null)));
+            propose.get().whenComplete((done, failure) -> thread.execute(() -> onOutcome(failure != null)));
         }
     }
 

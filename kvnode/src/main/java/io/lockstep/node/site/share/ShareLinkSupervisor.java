@@ -8,6 +8,7 @@ import io.lockstep.node.serve.read.StalenessBound;
 import io.lockstep.node.site.source.EndpointDiscovery;
 import io.lockstep.node.site.source.SiteMemory;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
 import io.lockstep.proto.share.PullRequest;
@@ -108,12 +109,17 @@ public final class ShareLinkSupervisor implements AutoCloseable {
         collectionLoops.keySet().retainAll(shares.stream().map(Share::getPrefix).toList());
         for (Share share : shares) {
             collectionLoops
-                    .computeIfAbsent(
-                            share.getPrefix(),
-                            prefix ->
-                                    new ShareGarbageCollectionLoop(node, prefix, this::execute, node.clock()::nanoTime))
+                    .computeIfAbsent(share.getPrefix(), this::newCollectionLoop)
                     .onTick(share);
         }
+    }
+
+    private ShareGarbageCollectionLoop newCollectionLoop(ByteString prefix) {
+        return new ShareGarbageCollectionLoop(
+                () -> node.isDue(prefix),
+                () -> node.propose(Command.newBuilder().setTendShare(prefix)),
+                this::execute,
+                node.clock()::nanoTime);
     }
 
     private void keepLinks(List<Share> shares) {

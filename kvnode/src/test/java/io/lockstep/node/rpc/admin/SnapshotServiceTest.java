@@ -9,9 +9,9 @@ import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.version.EtcdApiVersion;
+import io.lockstep.node.datadir.backup.BackupPieces;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.BackupChunkSource;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
@@ -37,7 +37,7 @@ class SnapshotServiceTest {
 
     @Test
     void thirdBackup_waitsUntilAnotherHasEndedOrFailed() {
-        List<CompletableFuture<BackupChunkSource>> opening = new CopyOnWriteArrayList<>();
+        List<CompletableFuture<BackupPieces>> opening = new CopyOnWriteArrayList<>();
         SnapshotService service = new SnapshotService(
                 forEtcd -> {
                     opening.add(new CompletableFuture<>());
@@ -80,7 +80,7 @@ class SnapshotServiceTest {
         }
     }
 
-    private static final class Pieces implements BackupChunkSource {
+    private static final class Pieces implements BackupPieces {
         private volatile int left = PIECES;
 
         @Override

@@ -56,7 +56,7 @@ class LongLeaseListsTest {
 
     @Test
     void leases_beyondTheMemoryOfARead_goThroughAFile() throws IOException {
-        assertThat(sameThroughFile(new LeaseListRead(port.node)).getLeasesList())
+        assertThat(sameThroughFile(new LeaseListRead(port.node.leases)).getLeasesList())
                 .hasSize(COUNT)
                 .doesNotHaveDuplicates();
     }
@@ -65,7 +65,8 @@ class LongLeaseListsTest {
     void keys_beyondTheMemoryOfARead_goThroughAFile() throws IOException {
         var request =
                 LeaseTimeToLiveRequest.newBuilder().setID(-1).setKeys(true).build();
-        assertThat(sameThroughFile(new LeaseTimeToLiveRead(request, port.node)).getKeysCount())
+        assertThat(sameThroughFile(new LeaseTimeToLiveRead(request, port.node.leases))
+                        .getKeysCount())
                 .isEqualTo(COUNT);
     }
 

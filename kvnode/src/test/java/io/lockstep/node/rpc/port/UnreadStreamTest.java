@@ -15,7 +15,7 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchRequest;
 import io.lockstep.api.WatchResponse;
-import io.lockstep.node.rpc.BackupChunkSource;
+import io.lockstep.node.datadir.backup.BackupPieces;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.TestLimits;
@@ -154,7 +154,7 @@ class UnreadStreamTest {
         }
     }
 
-    private static final class Pieces implements BackupChunkSource {
+    private static final class Pieces implements BackupPieces {
         final AtomicInteger closed = new AtomicInteger();
         private int left;
 

@@ -3,6 +3,7 @@ package io.lockstep.node.serve.propose;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.ProposalListener;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.CommandResult;
@@ -54,7 +55,7 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
         random = new Random(seed);
     }
 
-    private record Entry(long term, List<Command> commands, Outcome outcome) {}
+    private record Entry(long term, List<Command> commands, ProposalListener outcome) {}
 
     void serve(Proposer proposer) {
         this.proposer = proposer;
@@ -66,7 +67,7 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
     }
 
     @Override
-    public synchronized void propose(ByteBuffer entry, long expectedTerm, Outcome outcome) {
+    public synchronized void propose(ByteBuffer entry, long expectedTerm, ProposalListener outcome) {
         if (breaking) {
             breaking = false;
             throw new IllegalStateException("a mistake of the log");
@@ -202,7 +203,7 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
         known = false;
         leading = false;
         for (Entry entry : uncommitted) {
-            entry.outcome.failed(new KvException.Unknown(KvError.LEADER_CHANGED));
+            entry.outcome.unknown(new KvException.Unknown(KvError.LEADER_CHANGED));
         }
     }
 

@@ -19,7 +19,9 @@ class SpaceGuardTest {
         SpaceGuard guard = new SpaceGuard(
                 quotaBytes,
                 new SpaceGuard.Gauges(
-                        () -> new DiskSpace(false, 0, freeBytes.get(), minFreeBytes), disk -> stateBytes.get()),
+                        () -> new DiskSpace(false, 0, freeBytes.get(), minFreeBytes),
+                        disk -> stateBytes.get(),
+                        range -> 0),
                 raised::get,
                 deadline -> {
                     CompletableFuture<Void> proposal = new CompletableFuture<>();

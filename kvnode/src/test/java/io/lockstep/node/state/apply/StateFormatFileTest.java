@@ -3,7 +3,7 @@ package io.lockstep.node.state.apply;
 import static io.lockstep.node.state.apply.StateHarness.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.datadir.directory.RaftStateMachineAdapter;
+import io.lockstep.node.datadir.directory.ReplicatedStateMachine;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +16,7 @@ class StateFormatFileTest {
     @Test
     void format_afterTheLogWasConverted_excludesOldReleases_whateverLevelIsReplayed() {
         try (StateHarness node = new StateHarness(directory)) {
-            RaftStateMachineAdapter state = new RaftStateMachineAdapter(node.state, () -> true);
+            ReplicatedStateMachine state = new ReplicatedStateMachine(node.state, () -> true);
             state.excludeOldReleases();
             node.run(3, put("a", "1"));
             assertThat(node.state.level().inUse()).isEqualTo(3);

@@ -1,9 +1,9 @@
 package io.lockstep.node.rpc.http.page;
 
 import com.google.gson.JsonObject;
-import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.serve.members.NodeStatus;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.HashMap;

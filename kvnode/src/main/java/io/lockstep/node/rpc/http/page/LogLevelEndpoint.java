@@ -6,14 +6,16 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.node.rpc.ErrorMapping;
-import io.lockstep.node.rpc.MemberMaintenance;
-import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.node.MemberMaintenance;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.access.SecurityEventReporter;
 import io.lockstep.node.rpc.auth.Credentials;
 import io.lockstep.node.rpc.caller.Caller;
 import io.lockstep.node.rpc.http.json.GatewayJson;
+import io.lockstep.node.rpc.node.MemberMaintenance;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.proto.text.ShellQuoting;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -71,7 +73,7 @@ final class LogLevelEndpoint implements HttpEndpoint {
         }
         events.onLocalChange(call, "log level " + ShellQuoting.of(level));
         try {
-            maintenance.setLogLevel(level);
+            maintenance.logLevel().accept(level);
         } catch (IllegalArgumentException e) {
             return refusal(Status.INVALID_ARGUMENT, e.getMessage());
         } catch (UnsupportedOperationException e) {
