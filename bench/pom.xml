@@ -30,10 +30,10 @@
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-kvclient</artifactId>
     </dependency>
-    <!-- Provides the certificates of "kv certs". -->
+    <!-- For CertificateAuthority. -->
     <dependency>
-      <groupId>io.lockstep</groupId>
-      <artifactId>lockstep-cli</artifactId>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <!-- Provides the charts, and the harness that starts servers. -->
     <dependency>

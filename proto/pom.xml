@@ -41,11 +41,11 @@
       <artifactId>grpc-core</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- For TestCa. Maven does not pass it on with the test jar, so a module that uses TestCa needs it too. -->
+    <!-- For CertificateAuthority and TestCa. Maven does not pass it on, so a module that uses either needs it too. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <!-- Only its generated classes are wanted: they run with our protobuf and grpc. -->
     <dependency>

@@ -32,21 +32,11 @@
       <artifactId>logback-classic</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Only for the certificate authority of "kv certs". -->
+    <!-- For CertificateAuthority. -->
     <dependency>
-      <groupId>io.lockstep</groupId>
-      <artifactId>lockstep-cli</artifactId>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
       <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>io.lockstep</groupId>
-          <artifactId>lockstep-kvclient</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.jline</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

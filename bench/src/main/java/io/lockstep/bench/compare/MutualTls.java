@@ -1,11 +1,11 @@
 package io.lockstep.bench.compare;
 
 import io.lockstep.bench.http2.Sockets;
-import io.lockstep.cli.certs.CertificateAuthority;
-import io.lockstep.cli.certs.CertificateSubject;
 import io.lockstep.client.ClientTls;
 import io.lockstep.node.base.tls.OutgoingTls;
 import io.lockstep.proto.file.DurableFiles;
+import io.lockstep.proto.pem.CertificateAuthority;
+import io.lockstep.proto.pem.CertificateSubject;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Files;

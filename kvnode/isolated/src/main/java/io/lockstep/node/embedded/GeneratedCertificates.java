@@ -1,9 +1,9 @@
 package io.lockstep.node.embedded;
 
-import io.lockstep.cli.certs.CertificateAuthority;
-import io.lockstep.cli.certs.CertificateSubject;
-import io.lockstep.cli.certs.CertificateSubject.Use;
-import io.lockstep.cli.certs.CertificateWithKey;
+import io.lockstep.proto.pem.CertificateAuthority;
+import io.lockstep.proto.pem.CertificateSubject;
+import io.lockstep.proto.pem.CertificateSubject.Use;
+import io.lockstep.proto.pem.CertificateWithKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

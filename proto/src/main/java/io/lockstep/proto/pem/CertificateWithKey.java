@@ -1,7 +1,6 @@
-package io.lockstep.cli.certs;
+package io.lockstep.proto.pem;
 
 import io.lockstep.proto.file.PosixFiles;
-import io.lockstep.proto.pem.Pem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;

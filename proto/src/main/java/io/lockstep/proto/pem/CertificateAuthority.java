@@ -1,6 +1,5 @@
-package io.lockstep.cli.certs;
+package io.lockstep.proto.pem;
 
-import io.lockstep.proto.pem.KeyAndCertificateChain;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -36,7 +35,11 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/** A certificate authority. All keys use the curve P-256. */
+/**
+ * A certificate authority. All keys use the curve P-256.
+ *
+ * <p>A module that uses this class must depend on Bouncy Castle itself, since the Java client must not get that library.
+ */
 public final class CertificateAuthority {
     private static final String SIGNATURE = "SHA256withECDSA";
     private static final int SERIAL_BITS = 127;

@@ -1,4 +1,4 @@
-package io.lockstep.cli.certs;
+package io.lockstep.proto.pem;
 
 import java.util.List;
 
