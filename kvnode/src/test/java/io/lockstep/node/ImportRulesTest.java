@@ -207,16 +207,25 @@ class ImportRulesTest {
     }
 
     /**
- * An upgrade of gRPC or netty may break these. The two utilities only hold HTTP/2's preface and its list of ciphers. The peer port
- * is another server, whose one use of them chooses between TLS and plain text.
- */
-@Test
-void internalsOfGrpcAndHttp2_areUsedByOnePackage() {
-noClasses().that().resideOutsideOfPackage(BASE + ".rpc.grpc").and().haveNameNotMatching(BASE + ".raft.transport.PeerTlsNegotiator.*")
-.should().dependOnClassesThat().haveNameMatching("io.grpc.(internal\\.|(netty\\.)?Internal|netty.GrpcHttp2).*|io.netty.handler.codec.http2.(?!Http2CodecUtil|Http2SecurityUtil).*").check(classes);
-}
+     * An upgrade of gRPC or netty may break these. The two utilities only hold HTTP/2's preface and its list of ciphers. The peer port
+     * is another server, whose one use of them chooses between TLS and plain text.
+     */
+    @Test
+    void internalsOfGrpcAndHttp2_areUsedByOnePackage() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(BASE + ".rpc.grpc")
+                .and()
+                .haveNameNotMatching(BASE + ".raft.transport.PeerTlsNegotiator.*")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        "io.grpc.(internal\\.|(netty\\.)?Internal|netty.GrpcHttp2).*|io.netty.handler.codec.http2.(?!Http2CodecUtil|Http2SecurityUtil).*")
+                .check(classes);
+    }
 
-@Test void errorsAndReplicatedCode_knowNoTransport() {
+    @Test
+    void errorsAndReplicatedCode_knowNoTransport() {
         noClasses()
                 .that()
                 .resideInAnyPackage(packages(

@@ -2,8 +2,6 @@ package io.lockstep.node.boot.metrics;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.node.state.mvcc.ReadViewProvider;
-import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.state.apply.AppliedChanges;
 import io.lockstep.node.state.apply.ReplicatedState;

@@ -1,7 +1,5 @@
 package io.lockstep.node.boot.metrics;
 
-import io.lockstep.node.site.share.SharedPrefixWaiters;
-import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.serve.propose.AckAllTracker;
 import io.lockstep.node.serve.propose.Proposer;

@@ -8,7 +8,6 @@ import io.lockstep.node.boot.metrics.ShareMetrics;
 import io.lockstep.node.boot.metrics.SlowPartMetrics;
 import io.lockstep.node.boot.ports.NodeTls;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.datadir.identity.NodeIdentity;
 import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.rpc.node.MemberMaintenance;

@@ -3,8 +3,6 @@ package io.lockstep.node.rpc.admin;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.members.NodeStatus;
-import io.lockstep.node.rpc.limit.GrowthInFlight;
 import io.lockstep.node.rpc.limit.GrowthInFlight;
 import io.lockstep.node.serve.members.NodeStatus;
 import java.util.concurrent.CompletableFuture;

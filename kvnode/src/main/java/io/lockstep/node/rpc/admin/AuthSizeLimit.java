@@ -4,8 +4,6 @@ import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.base.admission.ResidentTable;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.node.NodeServices;
-import io.lockstep.node.rpc.limit.GrowthInFlight;
 import io.lockstep.node.rpc.limit.GrowthInFlight;
 import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.state.auth.AuthMemory;

@@ -2,13 +2,9 @@ package io.lockstep.node.rpc.call;
 
 import io.lockstep.api.AlarmType;
 import io.lockstep.node.base.admission.DropReason;
-import io.lockstep.node.rpc.node.NodeServices;
-import io.lockstep.node.serve.members.NodeStatus;
 import io.lockstep.node.rpc.metrics.CallbackMetrics;
-import io.lockstep.node.rpc.response.ResponseMemory;
-import io.lockstep.node.rpc.metrics.CallbackMetrics;
-import io.lockstep.node.rpc.response.ResponseMemory;
 import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.rpc.response.ResponseMemory;
 import io.lockstep.node.serve.members.NodeStatus;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

@@ -126,7 +126,8 @@ public final class GrpcEntrance {
                 router.onStreamClosed(stream);
             }
 
-            /** gRPC and netty close such connections by themselves. INTERNAL_ERROR also follows a client's own reset of the socket. */
+            // gRPC and netty close such connections by themselves.
+            // INTERNAL_ERROR also follows a client's own reset of the socket.
             @Override
             public void onGoAwaySent(int lastStream, long errorCode, ByteBuf details) {
                 if (errorCode != Http2Error.NO_ERROR.code() && errorCode != Http2Error.INTERNAL_ERROR.code()) {

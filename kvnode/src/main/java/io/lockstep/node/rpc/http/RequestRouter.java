@@ -88,9 +88,11 @@ public record RequestRouter(HttpEntrance entrance, ExposedHttpPaths paths, boole
         } else if (request.protocolVersion().majorVersion() != 1) {
             // A malformed HTTP/2 preface parses as such a request.
             link.refuse(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "");
-        } else if (!request.headers().get(HttpHeaderNames.EXPECT, "100-continue").equalsIgnoreCase("100-continue")) {
-link.refuse(HttpResponseStatus.EXPECTATION_FAILED, "");
-} else if (target == null) {
+        } else if (!request.headers()
+                .get(HttpHeaderNames.EXPECT, "100-continue")
+                .equalsIgnoreCase("100-continue")) {
+            link.refuse(HttpResponseStatus.EXPECTATION_FAILED, "");
+        } else if (target == null) {
             link.refuse(HttpResponseStatus.BAD_REQUEST, "");
         }
         return link.hasResponse() ? null : target;

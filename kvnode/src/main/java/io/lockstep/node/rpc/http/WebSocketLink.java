@@ -86,7 +86,7 @@ final class WebSocketLink extends ConnectionLink {
                 request.headers(),
                 EmptyHttpHeaders.INSTANCE);
         handshaker.handshake(link.channel, whole).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-link.channel.pipeline().remove(http.handler);
+        link.channel.pipeline().remove(http.handler);
         link.begin(request);
         link.setIdle(true);
         link.holdRequest(0, false);

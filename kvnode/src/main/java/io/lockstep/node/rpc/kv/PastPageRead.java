@@ -2,8 +2,6 @@ package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.state.mvcc.ReadViewProvider;
-import io.lockstep.node.rpc.response.EncodedRangeResponse;
 import io.lockstep.node.rpc.response.EncodedRangeResponse;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.mvcc.ReadViewProvider;

@@ -1,8 +1,6 @@
 package io.lockstep.node.rpc.kv;
 
-import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.access.Authorization;
-import io.lockstep.node.rpc.limit.FairExecutor;
 import io.lockstep.node.rpc.limit.FairExecutor;
 import io.lockstep.node.rpc.node.NodeServices;
 import java.util.concurrent.Semaphore;

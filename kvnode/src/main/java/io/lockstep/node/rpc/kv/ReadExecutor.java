@@ -2,16 +2,12 @@ package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.limit.FairExecutor;
 import io.lockstep.node.rpc.limit.LargeRequestLimiter;
-import io.lockstep.node.rpc.response.ResponseMemoryLimits;
-import io.lockstep.node.rpc.limit.FairExecutor;
-import io.lockstep.node.rpc.limit.LargeRequestLimiter;
-import io.lockstep.node.rpc.response.ResponseMemoryLimits;
 import io.lockstep.node.rpc.node.NodeServices;
+import io.lockstep.node.rpc.response.ResponseMemoryLimits;
 import io.lockstep.node.state.mvcc.PairBuffer;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;

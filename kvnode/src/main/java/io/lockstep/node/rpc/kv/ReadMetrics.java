@@ -1,9 +1,7 @@
 package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.ReadPath;
-import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.serve.read.StalenessProvider;

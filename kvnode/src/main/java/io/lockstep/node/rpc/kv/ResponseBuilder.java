@@ -1,21 +1,15 @@
 package io.lockstep.node.rpc.kv;
 
-import io.lockstep.api.Member;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.metrics.CallPhaseTimer.Phase;
+import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.response.OffHeapResponse;
 import io.lockstep.node.rpc.response.ResponseMemoryLimits;
 import io.lockstep.node.rpc.response.SizedResponse;
-import io.lockstep.node.rpc.metrics.CallPhaseTimer.Phase;
-import io.lockstep.node.rpc.limit.LargeResponseSpooler;
-import io.lockstep.node.rpc.response.ResponseMemory;
-import io.lockstep.node.rpc.response.SizedResponse;
-import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.mvcc.RangeResult;
 import io.lockstep.node.state.mvcc.ReadView;

@@ -1,11 +1,10 @@
 package io.lockstep.node.rpc.node;
 
 import io.lockstep.node.base.admission.AdmissionControl;
-import io.lockstep.node.rpc.limit.LargeResponseSpooler;
 import io.lockstep.node.rpc.audit.SecurityLog;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
-import io.lockstep.node.rpc.limit.LargeResponseSpooler;
 import io.lockstep.node.rpc.auth.PermissionMonitor;
+import io.lockstep.node.rpc.limit.LargeResponseSpooler;
 import io.lockstep.node.serve.expiry.KeepAliveBatcher;
 import io.lockstep.node.serve.expiry.LeaseClock;
 import io.lockstep.node.serve.members.MembershipChanges;

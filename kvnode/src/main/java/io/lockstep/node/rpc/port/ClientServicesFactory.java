@@ -1,8 +1,5 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.rpc.node.NodeServices;
-import io.lockstep.node.rpc.limit.FairExecutor;
-import io.lockstep.node.rpc.limit.LargeRequestLimiter;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.RpcMethodTable;

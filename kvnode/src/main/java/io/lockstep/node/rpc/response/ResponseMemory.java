@@ -5,8 +5,6 @@ import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.admission.SlowClients;
-import io.lockstep.node.base.admission.DropReason;
-import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.state.mvcc.ResponseMemoryBudget;
 import java.util.HashSet;
 import java.util.Map;

@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.position.ClockSkewDetector;
 import io.lockstep.node.base.position.ClockSkewDetector.Finding;
-import io.lockstep.node.rpc.metrics.CallbackMetrics;
 import io.lockstep.node.serve.members.LocalMember;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.time.Duration;

@@ -24,7 +24,6 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.audit.SecurityLog;
 import io.lockstep.node.rpc.TestCalls;
 import io.lockstep.node.rpc.audit.SecurityLog;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;

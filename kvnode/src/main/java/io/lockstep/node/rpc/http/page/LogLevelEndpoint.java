@@ -6,8 +6,6 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.node.rpc.ErrorMapping;
-import io.lockstep.node.rpc.node.MemberMaintenance;
-import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.access.SecurityEventReporter;
