@@ -220,6 +220,9 @@ public final class SlowClients {
         private final Runnable drop;
 
         private volatile boolean hasTimeout = true;
+        /** A stream may be dropped in two steps, which count as one. */
+        private volatile boolean isReported;
+
         private long bytes;
         private boolean isNew;
         private long lastProgress;
@@ -311,7 +314,10 @@ public final class SlowClients {
         @Override
         public void drop() {
             if (end()) {
-                admission.reportDrop(kind.reason, client);
+                if (!isReported) {
+                    isReported = true;
+                    admission.reportDrop(kind.reason, client);
+                }
                 drop.run();
             }
         }

@@ -21,6 +21,7 @@ import io.lockstep.node.rpc.response.ResponseMemory;
 import io.lockstep.node.rpc.response.ResponseMemoryLimits;
 import io.lockstep.node.rpc.response.SizedResponse;
 import io.lockstep.node.state.mvcc.SpilledResponse;
+import io.netty.util.ReferenceCountUtil;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
@@ -188,7 +189,6 @@ public final class Call implements ResponseMemory.Reader {
 
     /** Reports that the client has sent its last request. */
     public void onHalfClose() {
-        stopWaiting();
         Message only = request;
         request = null;
         if (!hasRequest && method.takesOneRequest()) {
@@ -216,6 +216,7 @@ public final class Call implements ResponseMemory.Reader {
     }
 
     private void serve(Message only, RpcCall call) {
+        stopWaiting();
         if (!call.onArrival(port.limitNanos)) {
             fail(ErrorMapping.deadlineExceeded());
             return;
@@ -228,7 +229,9 @@ public final class Call implements ResponseMemory.Reader {
             return;
         }
         isServed = true;
-        unary().handle(only, call).whenComplete((response, failure) -> onLoop(() -> respond(call, response, failure)));
+        unary().handle(only, call)
+                .thenApply(result -> result == null ? null : exchange.prepare(result))
+                .whenComplete((response, failure) -> onLoop(() -> respond(call, response, failure)));
     }
 
     private void respond(RpcCall call, @Nullable Object result, @Nullable Throwable failure) {
@@ -238,6 +241,7 @@ public final class Call implements ResponseMemory.Reader {
         SpilledResponse file = offHeap == null ? null : offHeap.file();
         try {
             if (isEnded) {
+                ReferenceCountUtil.release(result);
                 discardResponse();
             } else if (failure != null) {
                 fail(failure);
@@ -275,7 +279,7 @@ public final class Call implements ResponseMemory.Reader {
             stream.close(status);
         } else {
             memory.close();
-            end(status);
+            end(exchange.translate(status));
         }
     }
 

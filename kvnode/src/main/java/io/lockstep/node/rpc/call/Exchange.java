@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * What an entrance offers for one call. An entrance translates its protocol, and decides nothing. It reports requests, the
  * end of the requests, and the end of the exchange to its {@link Call}.
  *
- * <p>All methods run on {@link #loop}, apart from that one and the two for progress.
+ * <p>All methods run on {@link #loop}, apart from that one, {@link #prepare}, and the two for progress.
  */
 public interface Exchange {
     /** The form in which responses leave. */
@@ -59,6 +59,11 @@ public interface Exchange {
         return null;
     }
 
+    /** May serialise a handler's result on the thread that has produced it, so that the event loop stays free. */
+    default Object prepare(Object result) {
+        return result;
+    }
+
     /**
      * Sends the only response, and ends the call successfully. Calls {@link Call#onSending} once its size is known.
      *
@@ -71,6 +76,11 @@ public interface Exchange {
 
     /** Prepares to send the next responses of a stream. */
     Pieces pieces(List<ResponseRun> batch);
+
+    /** Returns the error of a unary call as this protocol reports it. */
+    default Status translate(Status error) {
+        return error;
+    }
 
     /** Ends the call, behind all that was sent. */
     void end(Status status, Map<String, String> trailers);

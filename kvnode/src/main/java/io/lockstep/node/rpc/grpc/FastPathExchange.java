@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,53 +76,50 @@ final class FastPathExchange implements Exchange, GrpcConnection.StreamOwner {
     }
 
     @Override
-    public void respond(Object response, Map<String, String> trailers) {
-        int bytes = SizedResponse.sizeOf(response);
-        Objects.requireNonNull(call).onSending(bytes);
-        if (response instanceof ByteBuf serialised) {
-            ByteBuf prefix =
-                    connection.buffer(GrpcConnection.PREFIX_BYTES).writeByte(0).writeInt(bytes);
-            respondLarge(buffers().compositeDirectBuffer().addComponents(true, prefix, serialised), trailers);
-            return;
+    public Object prepare(Object result) {
+        int bytes = SizedResponse.sizeOf(result);
+        if (GrpcConnection.PREFIX_BYTES + bytes <= SmallResponseWriter.MAX_BYTES) {
+            return result;
         }
-        try (InputStream body = method.descriptor().streamResponse(response)) {
-            if (GrpcConnection.PREFIX_BYTES + bytes > SmallResponseWriter.MAX_BYTES) {
-                respondLarge(toBuffer(body, bytes), trailers);
-            } else if (isOpen()) {
-                connection.writeSmall(stream, toArray(body, bytes), GrpcHeaders.trailers(Status.OK, trailers));
-                connection.flushSoon();
-            }
+        ByteBuf message = connection.buffer(bytes);
+        try (InputStream body = method.descriptor().streamResponse(result)) {
+            ((Drainable) body).drainTo(new ByteBufOutputStream(message));
+            return message.retain();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static byte[] toArray(InputStream body, int sizeBytes) throws IOException {
-        byte[] message = new byte[GrpcConnection.PREFIX_BYTES + sizeBytes];
-        ByteBuffer.wrap(message).putInt(1, sizeBytes);
-        body.readNBytes(message, GrpcConnection.PREFIX_BYTES, sizeBytes);
-        return message;
-    }
-
-    private ByteBuf toBuffer(InputStream body, int sizeBytes) throws IOException {
-        ByteBuf message = connection.buffer(GrpcConnection.PREFIX_BYTES + sizeBytes);
-        try {
-            ((Drainable) body)
-                    .drainTo(new ByteBufOutputStream(message.writeByte(0).writeInt(sizeBytes)));
-            return message.retain();
         } finally {
             message.release();
         }
     }
 
-    private void respondLarge(ByteBuf message, Map<String, String> trailers) {
-        if (isOpen()) {
+    @Override
+    public void respond(Object response, Map<String, String> trailers) {
+        int bytes = SizedResponse.sizeOf(response);
+        Objects.requireNonNull(call).onSending(bytes);
+        if (!isOpen()) {
+            ReferenceCountUtil.release(response);
+        } else if (response instanceof ByteBuf serialised) {
             connection.write(stream.id(), GrpcHeaders.RESPONSE, false);
-            connection.writeLarge(stream.id(), message);
+            connection.write(
+                    stream.id(),
+                    connection.buffer(GrpcConnection.PREFIX_BYTES).writeByte(0).writeInt(bytes),
+                    false);
+            connection.writeLarge(stream.id(), serialised);
             connection.write(stream.id(), GrpcHeaders.trailers(Status.OK, trailers), true);
-            connection.flushSoon();
         } else {
-            message.release();
+            connection.writeSmall(stream, toArray(response, bytes), GrpcHeaders.trailers(Status.OK, trailers));
+        }
+        connection.flushSoon();
+    }
+
+    private byte[] toArray(Object response, int sizeBytes) {
+        byte[] message = new byte[GrpcConnection.PREFIX_BYTES + sizeBytes];
+        ByteBuffer.wrap(message).putInt(1, sizeBytes);
+        try (InputStream body = method.descriptor().streamResponse(response)) {
+            body.readNBytes(message, GrpcConnection.PREFIX_BYTES, sizeBytes);
+            return message;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -27,10 +27,8 @@ import org.jspecify.annotations.Nullable;
  * holds and what the node waits for. Runs on the connection's event loop.
  */
 public abstract class HttpLink {
-    /** A client that sends a byte a second is never silent, so progress counts in steps of this size. */
-    private static final int PROGRESS_BYTES = 16 << 10;
-
-    private static final int PIECE_BYTES = 64 << 10;
+    /** Progress counts in steps of this size, because a client that sends a byte a second is never silent. */
+    static final int PIECE_BYTES = 16 << 10;
 
     /** Serves one request. */
     interface Reader {
@@ -61,7 +59,7 @@ public abstract class HttpLink {
     private boolean isBodyComplete;
     private boolean hasResponse;
     private boolean isAwaitingClient;
-    private boolean isServing;
+
     private boolean isClosed;
     private long requestBytes;
     private long responseBytes;
@@ -77,7 +75,7 @@ public abstract class HttpLink {
     }
 
     private SlowClients.Wait newWait(SlowClients.Kind kind, String label) {
-        LongSupplier progress = () -> receivedBytes.get() / PROGRESS_BYTES + sentParts.get();
+        LongSupplier progress = () -> receivedBytes.get() / PIECE_BYTES + sentParts.get();
         return entrance.slowClients.newWait(kind, ClientId.at(channel.remoteAddress()), progress, () -> {
             entrance.ended.labelValues(label).inc();
             later(() -> drop(kind));
@@ -88,7 +86,7 @@ public abstract class HttpLink {
     private void drop(SlowClients.Kind kind) {
         if (isAwaitingClient && responseBytes == 0) {
             onBodyFailed(true);
-        } else if (responseBytes > 0 || (kind != SlowClients.Kind.JSON_REQUEST && !isServing)) {
+        } else if (responseBytes > 0 || kind == SlowClients.Kind.JSON_RESPONSE) {
             abort();
         }
     }
@@ -167,7 +165,7 @@ public abstract class HttpLink {
         }
     }
 
-    /** Sets the memory of the request, and whether the node waits for more of it. */
+    /** Sets the memory of the request, and whether the node waits for more of it. A client that waits for the node is not dropped. */
     final void holdRequest(long bytes, boolean awaitsClient) {
         requestBytes = bytes;
         isAwaitingClient = awaitsClient && !isClosed;
@@ -179,12 +177,6 @@ public abstract class HttpLink {
         count();
     }
 
-    /** Keeps counting a whole request while it is served. Its client then waits for this node, so it is not dropped. */
-    final void serving(long bytes) {
-        isServing = true;
-        holdRequest(bytes, false);
-    }
-
     /** Adds to the memory of the responses that are printed, but not sent. */
     final void holdResponse(long moreBytes) {
         responseBytes += moreBytes;
@@ -194,7 +186,7 @@ public abstract class HttpLink {
     private void count() {
         long bytes = isClosed ? 0 : requestBytes + responseBytes;
         memory.hold(bytes);
-        if (bytes > 0 && !isServing) {
+        if (bytes > 0 && (isAwaitingClient || responseBytes > 0)) {
             memory.begin();
         } else {
             memory.pause();
@@ -218,6 +210,7 @@ public abstract class HttpLink {
         ByteString body =
                 request != null && request.method().equals(HttpMethod.HEAD) ? ByteString.EMPTY : response.body();
         holdResponse(body.size());
+        holdRequest(0, false);
         unread.begin();
         sendRest(body);
     }
@@ -241,10 +234,7 @@ public abstract class HttpLink {
 
     final void sendHead(HttpResponse head) {
         hasResponse = true;
-        if (isServing) {
-            isServing = false;
-            holdRequest(0, false);
-        }
+
         entrance.access()
                 .addCorsHeaders(request == null ? null : request.headers().get(HttpHeaderNames.ORIGIN), head.headers());
         writeHead(head);

@@ -54,7 +54,9 @@ final class JsonPieces implements Pieces {
 
     @Override
     public int wantedBytes() {
-        return printed.isEmpty() ? 0 : printed.element().bytes.readableBytes();
+        return printed.isEmpty()
+                ? 0
+                : Math.min(HttpLink.PIECE_BYTES, printed.element().bytes.readableBytes());
     }
 
     @Override

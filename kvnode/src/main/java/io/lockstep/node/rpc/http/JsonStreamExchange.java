@@ -15,7 +15,6 @@ import io.lockstep.node.rpc.http.json.JsonObjectSplitter;
 import io.lockstep.node.rpc.http.page.GatewayErrors;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -33,8 +32,8 @@ final class JsonStreamExchange extends JsonExchange implements HttpLink.Reader {
 
     private final JsonObjectSplitter objects;
 
-    /** The bytes of the body that have not been parsed yet. The client is paused meanwhile, so little data waits. */
-    private final CompositeByteBuf unread;
+    /** The bytes of the body that have not been parsed yet. The client is paused meanwhile. It wraps an array, so it need not be released. */
+    private ByteBuf unread = Unpooled.buffer(0);
 
     private @Nullable Future<?> deadline;
     private int wantedRequests;
@@ -47,7 +46,6 @@ final class JsonStreamExchange extends JsonExchange implements HttpLink.Reader {
     JsonStreamExchange(HttpLink link, HttpEntrance.Route route, HttpHeaders headers) {
         super(link, route, headers);
         objects = new JsonObjectSplitter(link.entrance.limits.maxBodyBytes());
-        unread = link.channel.alloc().compositeBuffer();
     }
 
     void start() {
@@ -70,7 +68,8 @@ final class JsonStreamExchange extends JsonExchange implements HttpLink.Reader {
     @Override
     public void onBody(ByteBuf part, boolean isLast) {
         isBodyComplete = isLast;
-        unread.addComponent(true, part);
+        unread.writeBytes(part);
+        part.release();
         passOn();
     }
 
@@ -92,7 +91,7 @@ final class JsonStreamExchange extends JsonExchange implements HttpLink.Reader {
             unread.skipBytes(unread.readableBytes());
         }
         isPassingOn = false;
-        unread.discardReadComponents();
+        unread = unread.isReadable() ? unread.discardSomeReadBytes() : Unpooled.buffer(0);
         boolean awaitsClient =
                 wantsRequests() && !isBodyComplete && !unread.isReadable() && (!hasRequest || objects.heldBytes() > 0);
         link.holdRequest((long) unread.readableBytes() + objects.heldBytes(), awaitsClient);
@@ -188,6 +187,5 @@ final class JsonStreamExchange extends JsonExchange implements HttpLink.Reader {
             deadline.cancel(false);
         }
         call.onClosed();
-        unread.release();
     }
 }

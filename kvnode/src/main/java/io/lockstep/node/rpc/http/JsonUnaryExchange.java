@@ -111,14 +111,17 @@ final class JsonUnaryExchange extends JsonExchange {
 
     /** The node gives up shortly before the client's own timeout, which an HTTP client has no other way to notice. */
     @Override
+    public Status translate(Status error) {
+        boolean isTimeOver = GrpcTimeout.nanos(headers) != GrpcTimeout.NONE && call.isExpired();
+        return isTimeOver && error.getCode() == Status.Code.UNAVAILABLE ? ErrorMapping.deadlineExceeded() : error;
+    }
+
+    @Override
     public void end(Status status, Map<String, String> trailers) {
         if (link.hasResponse()) {
             link.sendLast(Unpooled.EMPTY_BUFFER);
-            return;
+        } else {
+            link.respond(GatewayErrors.answer(status));
         }
-        boolean isTimeOver = status.getCode() == Status.Code.UNAVAILABLE
-                && GrpcTimeout.nanos(headers) != GrpcTimeout.NONE
-                && call.isExpired();
-        link.respond(GatewayErrors.answer(isTimeOver ? ErrorMapping.deadlineExceeded() : status));
     }
 }

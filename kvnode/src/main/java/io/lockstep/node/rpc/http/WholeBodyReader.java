@@ -79,7 +79,7 @@ final class WholeBodyReader implements HttpLink.Reader {
         } else if (isLast) {
             ByteString whole = UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(body));
             release();
-            link.serving(bytes);
+            link.holdRequest(bytes, false);
             onClosed = serve.apply(whole);
         }
     }

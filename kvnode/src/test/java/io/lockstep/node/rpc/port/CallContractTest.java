@@ -27,6 +27,7 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchRequest;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.base.admission.DropReason;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.EchoStream;
@@ -173,6 +174,7 @@ class CallContractTest {
 
         if (entrance.isJson()) {
             assertCode(end, Code.DEADLINE_EXCEEDED);
+            assertThat(port.awaitReleased()).containsExactly("DeadlineExceeded");
         } else {
             assertCode(end, Code.DEADLINE_EXCEEDED, Code.UNAVAILABLE, Code.CANCELLED);
         }
@@ -390,6 +392,19 @@ class CallContractTest {
         assertThat(port.blocksLeft).as("the blocks that the service has kept").hasPositiveValue();
         assertCode(call.awaitEnd(), Code.UNAVAILABLE, entrance.isJson() ? Code.DATA_LOSS : Code.UNAVAILABLE);
         assertThat(port.awaitReleased()).containsExactly("Unavailable");
+    }
+
+    @ParameterizedTest
+    @FieldSource("STREAMS")
+    void stream_whoseErrorIsNotReadEither_isCutOffAndCountsAsOneDrop(ContractEntrance entrance) throws Exception {
+        port.blocksLeft.set(4096);
+        snapshot(entrance);
+        port.snapshot.get(1, TimeUnit.MINUTES);
+
+        port.skipTimeUntil(() -> port.metric("lockstep_open_streams ") == 0);
+
+        assertThat(port.awaitReleased()).containsExactly("Unavailable");
+        assertThat(port.port.node.admission.dropCount(DropReason.UNREAD_STREAM)).isOne();
     }
 
     @ParameterizedTest

@@ -255,6 +255,8 @@ class StreamsOverGrpcTest {
         List<Client<LeaseKeepAliveRequest, LeaseKeepAliveResponse>> silent =
                 List.of(keepAlive(started, false), keepAlive(started, false));
         Client<LeaseKeepAliveRequest, LeaseKeepAliveResponse> asking = keepAlive(started, false);
+        echo.endWithClient = false;
+        silent.get(1).call.halfClose();
         asking.request(10);
         asking.send(id(1));
         Awaitility.await().until(() -> asking.answers.size() == 1);
