@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -147,9 +148,9 @@ public final class SlowClients {
      *
      * @param client its {@link ClientId} or its address
      * @param progress read by the ticking thread
-     * @param drop ends the call or the connection; runs on any thread, and must not block
+     * @param drop ends the call or the connection, and learns whether its client is stalled. Runs on any thread, and must not block
      */
-    public Wait newWait(Kind kind, Object client, LongSupplier progress, Runnable drop) {
+    public Wait newWait(Kind kind, Object client, LongSupplier progress, Consumer<Boolean> drop) {
         return new Wait(kind, client, progress, drop);
     }
 
@@ -217,7 +218,7 @@ public final class SlowClients {
         private final Table table;
         private final Object client;
         private final LongSupplier progress;
-        private final Runnable drop;
+        private final Consumer<Boolean> drop;
 
         private volatile boolean hasTimeout = true;
         /** A stream may be dropped in two steps, which count as one. */
@@ -230,7 +231,7 @@ public final class SlowClients {
         private long movedNanos;
         private int silentTicks;
 
-        private Wait(Kind kind, Object client, LongSupplier progress, Runnable drop) {
+        private Wait(Kind kind, Object client, LongSupplier progress, Consumer<Boolean> drop) {
             this.kind = kind;
             this.table = table(kind);
             this.client = client;
@@ -318,7 +319,7 @@ public final class SlowClients {
                     isReported = true;
                     admission.reportDrop(kind.reason, client);
                 }
-                drop.run();
+                drop.accept(kind.isStalled(silentNanos()));
             }
         }
     }

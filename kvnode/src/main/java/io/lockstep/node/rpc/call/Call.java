@@ -95,7 +95,7 @@ public final class Call implements ResponseMemory.Reader {
                         stream == null ? SlowClients.Kind.REQUEST : SlowClients.Kind.FIRST_REQUEST,
                         ClientId.at(call.client()),
                         exchange::receivedProgress,
-                        () -> onLoop(this::onLate));
+                        _ -> onLoop(this::onLate));
                 arrival.begin();
             }
             // A method that takes one request asks for two, so that a second one is noticed and rejected.
@@ -325,13 +325,13 @@ public final class Call implements ResponseMemory.Reader {
         if (stream != null && isOpen()) {
             fail(ErrorMapping.of(KvError.CLIENT_TAKES_NOTHING));
         } else {
-            abort();
+            abort(true);
         }
     }
 
     /** Cuts the call off. A write is never invited to repeat. Any thread may call. */
     @Override
-    public void abort() {
+    public void abort(boolean isStalled) {
         later(() -> {
             if (!isClosed) {
                 boolean isWatch =
@@ -340,6 +340,9 @@ public final class Call implements ResponseMemory.Reader {
                         mayHaveWritten()
                                 ? Exchange.Abort.OUTCOME_UNKNOWN
                                 : isWatch ? Exchange.Abort.REOPEN : Exchange.Abort.REPEAT);
+                if (isStalled) {
+                    exchange.closeIfBlocked();
+                }
                 onClosed();
             }
         });

@@ -88,6 +88,9 @@ public interface Exchange {
     /** Ends the call at once, and drops what was not sent. */
     void abort(Abort how);
 
+    /** Closes a connection that outlives the call, if parts of the aborted response still wait for its socket. */
+    default void closeIfBlocked() {}
+
     /** Returns a number that grows while the client sends requests. */
     default long receivedProgress() {
         return 0;

@@ -63,7 +63,7 @@ final class ResponseWriter implements StreamCall.Outlet<Message>, ResponseBacklo
         this.buffers = port.buffers;
         this.maxOwnBytes = port.openStreams.bytesForAnother();
         this.unread = port.slowClients.newWait(
-                SlowClients.Kind.STREAM, client, this::progress, () -> call.later(call::onUnread));
+                SlowClients.Kind.STREAM, client, this::progress, _ -> call.later(call::onUnread));
     }
 
     @Override
@@ -218,6 +218,6 @@ final class ResponseWriter implements StreamCall.Outlet<Message>, ResponseBacklo
     @Override
     public void discard() {
         stop();
-        call.abort();
+        call.abort(false);
     }
 }

@@ -163,6 +163,11 @@ final class FastPathExchange implements Exchange, GrpcConnection.StreamOwner {
     }
 
     @Override
+    public void closeIfBlocked() {
+        connection.closeIfBlocked();
+    }
+
+    @Override
     public long sentProgress() {
         return connection.sentProgress();
     }

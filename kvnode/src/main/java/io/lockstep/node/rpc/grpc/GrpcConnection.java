@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -231,6 +232,20 @@ final class GrpcConnection {
             case REPEAT -> cancel(stream, Http2Error.REFUSED_STREAM);
             case REOPEN -> abort(stream, ErrorMapping.of(KvError.CLIENT_TAKES_NOTHING));
             case OUTCOME_UNKNOWN -> abort(stream, ErrorMapping.of(KvError.ANSWER_UNREAD));
+        }
+    }
+
+    /**
+     * A reset can't take back the frames that wait for a full socket, and each of them keeps its whole response in memory. This
+     * bypasses the other handlers, which would wait for the client.
+     */
+    void closeIfBlocked() {
+        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null
+                && unsent != null
+                && unsent.totalPendingWriteBytes() > WriteCoalescingHandler.MAX_COPIED_BYTES) {
+            first.close();
         }
     }
 

@@ -222,6 +222,13 @@ final class ServerCallExchange extends ServerCall.Listener<InputStream> implemen
     }
 
     @Override
+    public void closeIfBlocked() {
+        if (connection != null) {
+            connection.closeIfBlocked();
+        }
+    }
+
+    @Override
     public void onCancel() {
         onComplete();
         // After its deadline the client repeats nothing, and takes CANCEL for that timeout.

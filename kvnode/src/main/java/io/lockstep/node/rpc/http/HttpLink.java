@@ -76,7 +76,7 @@ public abstract class HttpLink {
 
     private SlowClients.Wait newWait(SlowClients.Kind kind, String label) {
         LongSupplier progress = () -> receivedBytes.get() / PIECE_BYTES + sentParts.get();
-        return entrance.slowClients.newWait(kind, ClientId.at(channel.remoteAddress()), progress, () -> {
+        return entrance.slowClients.newWait(kind, ClientId.at(channel.remoteAddress()), progress, _ -> {
             entrance.ended.labelValues(label).inc();
             later(() -> drop(kind));
         });

@@ -63,7 +63,7 @@ final class IncompleteFrameLimit {
             this.channel = channel;
             // Each read begins the wait again, so it needs no other measure of progress.
             this.wait = slowClients.newWait(
-                    SlowClients.Kind.FRAME, ClientId.at(channel.remoteAddress()), () -> 0, this::close);
+                    SlowClients.Kind.FRAME, ClientId.at(channel.remoteAddress()), () -> 0, _ -> close());
         }
 
         @Override

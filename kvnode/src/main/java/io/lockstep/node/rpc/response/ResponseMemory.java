@@ -63,8 +63,12 @@ public final class ResponseMemory {
         /** Returns a number that grows while the client reads. */
         long sentProgress();
 
-        /** Ends the call, and drops what it has not sent. */
-        void abort();
+        /**
+         * Ends the call, and drops what it has not sent.
+         *
+         * @param isStalled whether the client has stopped reading, and is not just slow
+         */
+        void abort(boolean isStalled);
     }
 
     private SlowClients.Shortage shortage(Optional<ClientId> waitingForDisk) {

@@ -25,7 +25,7 @@ class SlowClientsTest {
     private long ticks;
 
     private SlowClients.Wait await(Kind kind, String client, long bytes, LongSupplier progress) {
-        SlowClients.Wait wait = slowClients.newWait(kind, client, progress, () -> dropped.add(client));
+        SlowClients.Wait wait = slowClients.newWait(kind, client, progress, _ -> dropped.add(client));
         wait.hold(bytes);
         wait.begin();
         return wait;

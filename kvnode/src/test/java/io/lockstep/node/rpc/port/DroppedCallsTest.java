@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -14,8 +15,10 @@ import io.lockstep.node.rpc.EchoStream;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Settings;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -93,6 +96,37 @@ class DroppedCallsTest {
 
             assertThat(afterTheTimeForReading(port, client).fields)
                     .containsEntry("reset", code(Http2Error.REFUSED_STREAM));
+        }
+    }
+
+    /** The frames that wait for the socket would keep the dropped responses in memory, where no budget counts them. */
+    @Test
+    @Tag("full")
+    void responses_thatWaitForTheSocketOfAStalledClient_closeItsConnection() throws Exception {
+        try (TestPort port = portWithALargeValue();
+                RawHttp2 client = new RawHttp2(port, new Http2Settings().initialWindowSize(1 << 30))) {
+            client.allow(0, 1 << 30);
+            for (int stream = 1; stream < 200; stream += 2) {
+                client.call(
+                        stream,
+                        KVGrpc.getRangeMethod(),
+                        RangeRequest.newBuilder().setKey(KEY).build());
+            }
+            client.flush();
+
+            await().atMost(Duration.ofSeconds(60))
+                    .during(Duration.ofSeconds(3))
+                    .until(() -> port.metric("lockstep_held_answer_bytes") > VALUE_BYTES);
+            await().atMost(Duration.ofSeconds(60)).until(() -> {
+                for (int tick = 0; tick < 30; tick++) {
+                    port.port.onTick(System.nanoTime());
+                }
+                port.skip(Duration.ofHours(1));
+                return port.metric("lockstep_open_calls") == 0;
+            });
+
+            assertThatThrownBy(() -> client.await(Http2FrameTypes.RST_STREAM))
+                    .isInstanceOfAny(EOFException.class, SocketException.class);
         }
     }
 
