@@ -166,7 +166,7 @@ public abstract class HttpLink {
     }
 
     /** Sets the memory of the request, and whether the node waits for more of it. A client that waits for the node is not dropped. */
-    final void holdRequest(long bytes, boolean awaitsClient) {
+    void holdRequest(long bytes, boolean awaitsClient) {
         requestBytes = bytes;
         isAwaitingClient = awaitsClient && !isClosed;
         if (isAwaitingClient) {

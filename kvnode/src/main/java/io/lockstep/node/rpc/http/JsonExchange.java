@@ -89,7 +89,7 @@ abstract class JsonExchange implements Exchange {
     /** HTTP has no code for this, and clients don't repeat a POST whose response has begun. */
     @Override
     public final void abort(Abort how) {
-        link.entrance.ended.labelValues("unread answer").inc();
+
         link.abort();
     }
 

@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
@@ -24,9 +25,11 @@ import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
 import io.netty.handler.codec.http.websocketx.WebSocketVersion;
@@ -46,6 +49,17 @@ final class WebSocketLink extends ConnectionLink {
      */
     private static final String BEARER = "Bearer";
 
+    private static final WebSocketDecoderConfig FRAMES = WebSocketDecoderConfig.newBuilder()
+            .maxFramePayloadLength(MAX_FRAME_BYTES)
+            .build();
+
+    /** What the decoder keeps of an incomplete frame. It is a part of the request, as is what the reader holds. */
+    private int frameBytes;
+
+    private long readerBytes;
+    private boolean readerAwaitsClient;
+    private boolean hasFailed;
+
     private WebSocketLink(Channel channel, RequestRouter router) {
         super(channel, router);
     }
@@ -58,13 +72,8 @@ final class WebSocketLink extends ConnectionLink {
 
     /** Completes the handshake, replaces the HTTP/1 link of the connection, and starts the call. */
     static void upgrade(Http1Link http, HttpRequest request, HttpEntrance.Route route) {
-        WebSocketServerHandshaker handshaker = new WebSocketServerHandshakerFactory(
-                        request.uri(),
-                        BEARER,
-                        WebSocketDecoderConfig.newBuilder()
-                                .maxFramePayloadLength(MAX_FRAME_BYTES)
-                                .build())
-                .newHandshaker(request);
+        WebSocketServerHandshaker handshaker =
+                new WebSocketServerHandshakerFactory(request.uri(), BEARER, FRAMES).newHandshaker(request);
         if (handshaker == null) {
             http.respond(new HttpEndpointResponse(
                     HttpResponseStatus.UPGRADE_REQUIRED,
@@ -86,7 +95,7 @@ final class WebSocketLink extends ConnectionLink {
                 request.headers(),
                 EmptyHttpHeaders.INSTANCE);
         handshaker.handshake(link.channel, whole).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-        link.channel.pipeline().remove(http.handler);
+        link.channel.pipeline().remove(http.handler).replace(WebSocketFrameDecoder.class, null, link.new Frames());
         link.begin(request);
         link.setIdle(true);
         link.holdRequest(0, false);
@@ -109,8 +118,38 @@ final class WebSocketLink extends ConnectionLink {
         return headers;
     }
 
+    private final class Frames extends WebSocket13FrameDecoder {
+        Frames() {
+            super(FRAMES);
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+            frameBytes = actualReadableBytes();
+            holdRequest(readerBytes, readerAwaitsClient);
+            super.channelReadComplete(ctx);
+        }
+    }
+
+    @Override
+    void holdRequest(long bytes, boolean awaitsClient) {
+        readerBytes = bytes;
+        readerAwaitsClient = awaitsClient;
+        super.holdRequest(
+                bytes + frameBytes,
+                awaitsClient
+                        || (frameBytes > 0 && !hasFailed && channel.config().isAutoRead()));
+    }
+
+    @Override
+    void onBodyFailed(boolean isLate) {
+        hasFailed = true;
+        super.onBodyFailed(isLate);
+    }
+
     @Override
     void onMessage(Object message) {
+        frameBytes = 0;
         if (message instanceof CloseWebSocketFrame close) {
             channel.writeAndFlush(close.retain()).addListener(sent -> abort());
         } else if (message instanceof WebSocketFrame frame && !(frame instanceof PongWebSocketFrame)) {
@@ -122,6 +161,7 @@ final class WebSocketLink extends ConnectionLink {
     @Override
     protected void setReading(boolean reading) {
         channel.config().setAutoRead(reading);
+        holdRequest(readerBytes, readerAwaitsClient);
     }
 
     @Override

@@ -15,15 +15,19 @@ import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams over a WebSocket, as a browser opens it. */
 class WebSocketTest {
@@ -73,14 +77,7 @@ class WebSocketTest {
     @Test
     void frame_tooLong_endsTheConnection() throws Exception {
         try (Socket socket = port.connect()) {
-            String request = "GET /v3/lease/keepalive HTTP/1.1\r\nHost: x\r\nConnection: keep-alive, Upgrade\r\n"
-                    + "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-                    + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            BufferedReader answer =
-                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
-            assertThat(answer.readLine()).startsWith("HTTP/1.1 101 ");
-            while (!answer.readLine().isEmpty()) {}
+            BufferedReader answer = upgrade(socket);
             byte[] textOf100000 = {(byte) 0x81, (byte) 0xff, 0, 0, 0, 0, 0, 1, (byte) 0x86, (byte) 0xa0, 0, 0, 0, 0};
             socket.getOutputStream().write(textOf100000);
 
@@ -92,9 +89,38 @@ class WebSocketTest {
         Awaitility.await().until(() -> echo.ended.get() == 1);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void frame_thatIsNeverComplete_endsWithATimeout(boolean isAfterAMessage) throws Exception {
+        Duration ample = Duration.ofMinutes(10);
+        HttpLimits limits = new HttpLimits(ample, Duration.ofMillis(300), ample, 1024, 2048, 4096, 1 << 20);
+        try (TestPort impatient = new TestPort(TestLimits.DEFAULTS, limits, echo.table());
+                Socket socket = impatient.connect()) {
+            BufferedReader answer = upgrade(socket);
+            if (isAfterAMessage) {
+                socket.getOutputStream().write(new byte[] {(byte) 0x81, (byte) 0x82, 0, 0, 0, 0, '{', '}'});
+            }
+            socket.getOutputStream().write(new byte[] {(byte) 0x81, (byte) 0x8a, 0, 0, 0, 0, '{'});
+
+            assertThat(answer.lines().collect(Collectors.joining())).contains("request timed out");
+        }
+    }
+
     @Test
     void callWithOneAnswer_isNoWebSocket() {
         assertThatThrownBy(() -> open("/v3/kv/range")).hasMessageContaining("WebSocketHandshakeException");
+    }
+
+    private static BufferedReader upgrade(Socket socket) throws IOException {
+        String request = "GET /v3/lease/keepalive HTTP/1.1\r\nHost: x\r\nConnection: keep-alive, Upgrade\r\n"
+                + "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+                + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+        BufferedReader answer =
+                new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
+        assertThat(answer.readLine()).startsWith("HTTP/1.1 101 ");
+        while (!answer.readLine().isEmpty()) {}
+        return answer;
     }
 
     private WebSocket open(String path) {
