@@ -385,7 +385,8 @@ public final class Call implements ResponseMemory.Reader {
 
     /** Only after the handler has finished, since it may still be writing the response. */
     private void discardResponse() {
-        if (context != null && context.offHeap() instanceof OffHeapResponse offHeap) {
+        OffHeapResponse offHeap = context == null ? null : context.offHeap();
+        if (offHeap != null) {
             offHeap.discard();
         }
     }

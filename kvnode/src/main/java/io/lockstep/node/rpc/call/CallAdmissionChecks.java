@@ -83,7 +83,8 @@ public final class CallAdmissionChecks {
             throw learnerRefusal(caller);
         }
         // etcd rejects a version that is not UTF-8. grpc-java hides non-ASCII bytes, so all of them are rejected here.
-        if (caller.apiVersion() instanceof String version && version.indexOf(REPLACEMENT) >= 0) {
+        String version = caller.apiVersion();
+        if (version != null && version.indexOf(REPLACEMENT) >= 0) {
             throw new KvException.Rejected(KvError.INVALID_CLIENT_API_VERSION);
         }
     }
@@ -97,9 +98,9 @@ public final class CallAdmissionChecks {
 
     /** Returns the error that makes this client's version of etcd's library try another member. */
     private static KvException learnerRefusal(Caller caller) {
+        String version = caller.apiVersion();
         return new KvException.Failed(
-                caller.apiVersion() instanceof String version
-                                && SINCE_3_6.matcher(version).lookingAt()
+                version != null && SINCE_3_6.matcher(version).lookingAt()
                         ? KvError.LEARNER_NOT_SUPPORTED_SINCE_3_6
                         : KvError.LEARNER_NOT_SUPPORTED);
     }

@@ -88,8 +88,8 @@ final class FrameRouter extends Http2FrameListenerDecorator {
             throw Http2Exception.streamError(id, Http2Error.PROTOCOL_ERROR, "the trailers are too large");
         }
         fastPath.handOver(ctx, id);
-        if (connection.owner(connection.stream(id)) instanceof GrpcConnection.StreamOwner owner
-                && !(owner instanceof UnreadRequestLimiter)) {
+        GrpcConnection.StreamOwner owner = connection.owner(connection.stream(id));
+        if (owner != null && !(owner instanceof UnreadRequestLimiter)) {
             owner.onData(Unpooled.EMPTY_BUFFER, true);
         } else {
             toGrpc(ctx, id, trailers, endOfStream);
@@ -165,7 +165,8 @@ final class FrameRouter extends Http2FrameListenerDecorator {
     void onStreamClosed(Http2Stream stream) {
         fastPath.forget(stream.id());
         streamLimit.onStreamClosed(stream);
-        if (connection.owner(stream) instanceof GrpcConnection.StreamOwner owner) {
+        GrpcConnection.StreamOwner owner = connection.owner(stream);
+        if (owner != null) {
             owner.onClosed();
         }
     }

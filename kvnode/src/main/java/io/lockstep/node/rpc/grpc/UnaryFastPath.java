@@ -130,7 +130,8 @@ final class UnaryFastPath {
     /** Gives gRPC the headers of this stream, if they are held back. */
     void handOver(ChannelHandlerContext ctx, int id) throws Http2Exception {
         Held waiting = held.remove(id);
-        if (waiting != null && connection.stream(id) instanceof Http2Stream stream && !stream.isResetSent()) {
+        Http2Stream stream = waiting == null ? null : connection.stream(id);
+        if (waiting != null && stream != null && !stream.isResetSent()) {
             router.toGrpc(ctx, id, waiting.headers, false);
         }
     }

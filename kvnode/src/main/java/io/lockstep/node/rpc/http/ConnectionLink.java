@@ -30,7 +30,7 @@ abstract class ConnectionLink extends HttpLink {
             }
         }
 
-        /** gRPC's server has accepted the connection, and closes it at once when it shuts down. */
+        // gRPC's server has accepted the connection, and closes it at once when it shuts down.
         @Override
         public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
             if (entrance.isClosing() && isBusy()) {
@@ -40,14 +40,14 @@ abstract class ConnectionLink extends HttpLink {
             }
         }
 
-        /** Netty also removes all handlers when a connection closes. */
+        // Netty also removes all handlers when a connection closes.
         @Override
         public void handlerRemoved(ChannelHandlerContext ctx) {
             setIdle(false);
             onLinkClosed();
         }
 
-        /** The cause is a reset, a broken TLS record or an invalid frame, so no response can be sent. */
+        // The cause is a reset, a broken TLS record or an invalid frame, so no response can be sent.
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             LOG.debug("HTTP connection of {} ends", channel.remoteAddress(), cause);

@@ -76,7 +76,11 @@ final class JsonStreamExchange extends JsonExchange implements HttpLink.Reader {
     private void passOn() {
         isPassingOn = true;
         try {
-            while (wantsRequests() && wantedRequests > 0 && objects.next(unread) instanceof ByteString json) {
+            while (wantsRequests() && wantedRequests > 0) {
+                ByteString json = objects.next(unread);
+                if (json == null) {
+                    break;
+                }
                 link.holdRequest(0, false);
                 take(json);
             }

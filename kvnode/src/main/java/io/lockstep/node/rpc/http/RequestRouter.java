@@ -146,6 +146,7 @@ public record RequestRouter(HttpEntrance entrance, ExposedHttpPaths paths, boole
 
     private CompletableFuture<HttpEndpointResponse> page(BufferedHttpRequest request, RpcCall call) {
         String path = request.path();
+        String cleanUri = request.target().cleanUri();
         HttpEndpointResponse response;
         if (isCatchingUpFor(path)) {
             response = GatewayErrors.answer(ErrorMapping.of(KvError.CATCHING_UP));
@@ -154,7 +155,7 @@ public record RequestRouter(HttpEntrance entrance, ExposedHttpPaths paths, boole
         } else if (request.method().equals(HttpMethod.OPTIONS)) {
             // This is a browser's CORS preflight request. The CORS headers that it needs are added to every response.
             response = new HttpEndpointResponse(HttpResponseStatus.OK, Map.of(), ByteString.EMPTY);
-        } else if (request.target().cleanUri() instanceof String cleanUri) {
+        } else if (cleanUri != null) {
             response = new HttpEndpointResponse(
                     HttpResponseStatus.MOVED_PERMANENTLY, Map.of("location", cleanUri), ByteString.EMPTY);
         } else if (isGateway(path)) {
