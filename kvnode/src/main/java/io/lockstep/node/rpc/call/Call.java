@@ -200,6 +200,13 @@ public final class Call implements ResponseMemory.Reader {
         }
     }
 
+    /** See {@link Exchange.LocalReader}. */
+    public void onAsked() {
+        if (writer != null) {
+            writer.resumeIfReady();
+        }
+    }
+
     void onReady() {
         requestOwed();
         signal(StreamListener::onReady);

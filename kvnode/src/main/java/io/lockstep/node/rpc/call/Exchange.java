@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.call;
 
+import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lockstep.node.rpc.caller.Caller;
@@ -74,7 +75,20 @@ public interface Exchange {
     /** Prepares to send the only response from a file. {@link #end} follows its last piece. */
     Pieces pieces(SpilledResponse file, Map<String, String> trailers);
 
-    /** Prepares to send the next responses of a stream. */
+    /** A caller in this process asks for each response of a stream, so nothing is queued for it. Any thread may call. */
+    interface LocalReader {
+        /** Whether the caller has asked for a response. If that changes, the exchange calls {@link Call#onAsked}. */
+        boolean isAsking();
+
+        void send(Message response);
+    }
+
+    /** Returns null unless the caller is in this process. */
+    default @Nullable LocalReader localReader() {
+        return null;
+    }
+
+    /** Prepares to send the next responses of a stream over the network. */
     Pieces pieces(List<ResponseRun> batch);
 
     /** Returns the error of a unary call as this protocol reports it. */

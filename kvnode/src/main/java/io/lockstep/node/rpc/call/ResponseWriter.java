@@ -27,6 +27,7 @@ final class ResponseWriter implements StreamCall.Outlet<Message>, ResponseBacklo
 
     private final Call call;
     private final Exchange exchange;
+    private final Exchange.@Nullable LocalReader local;
     private final StreamBuffers buffers;
 
     /** The limit of the queue without its shared events; the last response may exceed it. */
@@ -60,6 +61,7 @@ final class ResponseWriter implements StreamCall.Outlet<Message>, ResponseBacklo
     ResponseWriter(Call call, Exchange exchange, Calls port, ClientId client) {
         this.call = call;
         this.exchange = exchange;
+        this.local = exchange.localReader();
         this.buffers = port.buffers;
         this.maxOwnBytes = port.openStreams.bytesForAnother();
         this.unread = port.slowClients.newWait(
@@ -68,7 +70,14 @@ final class ResponseWriter implements StreamCall.Outlet<Message>, ResponseBacklo
 
     @Override
     public synchronized boolean isReady() {
-        return !isStopped && queued.ownBytes < maxOwnBytes && queued.sharedBytes < MAX_SHARED_BYTES;
+        boolean hasSpace = local == null
+                ? queued.ownBytes < maxOwnBytes && queued.sharedBytes < MAX_SHARED_BYTES
+                : local.isAsking();
+        if (!hasSpace && !wasFull && !isStopped && end == null) {
+            wasFull = true;
+            unread.begin();
+        }
+        return hasSpace && !isStopped;
     }
 
     @Override
@@ -78,13 +87,15 @@ final class ResponseWriter implements StreamCall.Outlet<Message>, ResponseBacklo
         }
         ResponseRun run = ResponseRun.of(head, events);
         call.metrics().sent(run.maxBytes(0));
-        waiting.add(run);
-        queued = queued.plus(1, RESPONSE_OVERHEAD_BYTES + head.getSerializedSize(), run.sharedBytes());
-        if (!wasFull && !isReady()) {
-            wasFull = true;
-            unread.begin();
+        if (local == null) {
+            waiting.add(run);
+            queued = queued.plus(1, RESPONSE_OVERHEAD_BYTES + head.getSerializedSize(), run.sharedBytes());
+            schedule();
+        } else {
+            local.send(head);
+            sentPieces++;
         }
-        schedule();
+        isReady(); // begins the wait for the client, if this response has filled the queue
     }
 
     /** Sends the only response of a unary call, and then ends the call. Its memory has the timeout. */
@@ -162,6 +173,10 @@ final class ResponseWriter implements StreamCall.Outlet<Message>, ResponseBacklo
         if (!waiting.isEmpty() || end != null) {
             schedule();
         }
+        resumeIfReady();
+    }
+
+    synchronized void resumeIfReady() {
         if (wasFull && isReady() && end == null) {
             wasFull = false;
             unread.end();
@@ -197,7 +212,7 @@ final class ResponseWriter implements StreamCall.Outlet<Message>, ResponseBacklo
 
     @Override
     public @Nullable ResponseBacklog backlog() {
-        return exchange.encoding() == Exchange.Encoding.NONE ? null : this;
+        return local == null ? this : null;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.grpc;
 
+import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -31,7 +32,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A call that grpc-java has started, from the network or from this process. */
-final class ServerCallExchange extends ServerCall.Listener<InputStream> implements Exchange {
+final class ServerCallExchange extends ServerCall.Listener<InputStream> implements Exchange, Exchange.LocalReader {
     private final ServerCall<InputStream, Object> grpc;
     private final Calls.Method method;
     private final Call call;
@@ -47,7 +48,10 @@ final class ServerCallExchange extends ServerCall.Listener<InputStream> implemen
     private @Nullable Metadata metadata;
 
     private @Nullable UnreadRequestLimiter unread;
+
+    /** A stream in this process sends on any thread, but one at a time, and before the event loop ends it. */
     private boolean hasSentHeaders;
+
     private @Nullable Promise<Void> whenReady;
 
     /** Must be called while gRPC starts the call. */
@@ -157,10 +161,23 @@ final class ServerCallExchange extends ServerCall.Listener<InputStream> implemen
                 : new WholeMessages(new ArrayDeque<>(batch));
     }
 
-    /**
-     * Passes messages to gRPC. Over the network, a batch is sent once gRPC is ready again. Within this process, being ready means
-     * that the caller has asked for a message, so each one waits for that instead.
-     */
+    @Override
+    public @Nullable LocalReader localReader() {
+        return connection == null ? this : null;
+    }
+
+    @Override
+    public boolean isAsking() {
+        return grpc.isReady();
+    }
+
+    @Override
+    public void send(Message response) {
+        sendHeaders();
+        grpc.sendMessage(response);
+    }
+
+    /** Passes messages to gRPC, which has sent them once it is ready again. */
     private final class WholeMessages implements Pieces {
         private final Queue<ResponseRun> unsent;
 
@@ -180,10 +197,10 @@ final class ServerCallExchange extends ServerCall.Listener<InputStream> implemen
 
         @Override
         public Future<?> write(int maxBytes) {
-            while (hasMore() && (connection != null || grpc.isReady())) {
+            while (hasMore()) {
                 grpc.sendMessage(unsent.remove().head());
             }
-            if (grpc.isReady() || (connection == null && !hasMore())) {
+            if (grpc.isReady()) {
                 return loop.newSucceededFuture(null);
             }
             whenReady = loop.newPromise();
@@ -193,6 +210,9 @@ final class ServerCallExchange extends ServerCall.Listener<InputStream> implemen
 
     @Override
     public void onReady() {
+        if (connection == null) {
+            call.onAsked();
+        }
         if (whenReady != null && grpc.isReady()) {
             whenReady.trySuccess(null);
         }
