@@ -43,7 +43,7 @@ public final class MvccWriter {
         this.revisions = revisions;
         this.changes = new BatchChanges(batch);
         this.maxCommandChangeBytes = maxCommandChangeBytes;
-        this.counts = RangeCountIndex.read(batch);
+        this.counts = RangeCountIndex.read(batch, revisions.stored());
         this.regressionIndex = new ClockRegressionIndex(batch.written(), revisions.current());
         batch.commitCommand();
     }
@@ -276,7 +276,7 @@ public final class MvccWriter {
         KeyRange deleted = deletion.delete(range);
         if (deleted != null) {
             commandDeletedRange = true;
-            countsAfterDeletion = counts.without(deleted, batch.written(), batch);
+            countsAfterDeletion = counts.without(deleted, batch.written(), nextRevision(), batch);
         }
         return deletion.keys();
     }
@@ -291,7 +291,8 @@ public final class MvccWriter {
         // Count the batch's earlier changes now. Watchers then read them from history, together with this revision.
         endBatch();
         Consumer<byte[]> deletion = LargeDeletion.ofKeys(batch, nextRevision(), stamp);
-        countsAfterDeletion = counts.withoutEach(counted -> keys.accept(deletion.andThen(counted)), batch);
+        countsAfterDeletion =
+                counts.withoutEach(counted -> keys.accept(deletion.andThen(counted)), nextRevision(), batch);
         commandDeletedRange = true;
     }
 
@@ -385,7 +386,9 @@ public final class MvccWriter {
      * @return the changes committed since the last call, in order; none if they did not fit into memory
      */
     public List<KeyChange> endBatch() {
-        counts = countsAfterDeletion == null ? counts.after(changes::forEachAdded, batch) : countsAfterDeletion;
+        counts = countsAfterDeletion == null
+                ? counts.after(changes::forEachAdded, revisions.stored(), batch)
+                : countsAfterDeletion;
         countsAfterDeletion = null;
         return changes.take();
     }

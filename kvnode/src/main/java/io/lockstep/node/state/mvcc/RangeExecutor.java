@@ -7,8 +7,6 @@ import io.lockstep.api.RangeRequest.SortTarget;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.state.mvcc.ResponseSpillFile.Section;
-import io.lockstep.node.state.storage.ColumnFamily;
-import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.RowReader;
 import io.lockstep.proto.range.PageHeader;
 import java.util.ArrayList;
@@ -31,22 +29,17 @@ public final class RangeExecutor {
     private final RowReader reader;
     private final RevisionBounds revisions;
     private final VersionedKeyReader versions;
-    private final Counter counter;
+    private final KeyCounter counter;
     private final Runnable stillAllowed;
-
-    /** Counts the keys of a range at the newest revision in the database. */
-    interface Counter {
-        long count(KeyRange range);
-    }
 
     /**
      * @param stillAllowed called periodically during long scans; it throws to abort them
      */
-    RangeExecutor(RowReader reader, RevisionBounds revisions, Counter counter, Runnable stillAllowed) {
+    RangeExecutor(RowReader reader, RevisionBounds revisions, KeyCounter.Newest newest, Runnable stillAllowed) {
         this.reader = reader;
         this.revisions = revisions;
         this.versions = new VersionedKeyReader(reader, revisions);
-        this.counter = counter;
+        this.counter = new KeyCounter(versions, newest, stillAllowed);
         this.stillAllowed = stillAllowed;
     }
 
@@ -100,7 +93,7 @@ public final class RangeExecutor {
     private @Nullable RangeResult range(
             RangeRequest request, KeyRange range, long revision, long maxBytes, ResponseMemoryBudget budget) {
         if (request.getCountOnly()) {
-            return new RangeResult(revisions.current(), List.of(), count(range, revision), false);
+            return new RangeResult(revisions.current(), List.of(), counter.count(range, revision), false);
         }
         RangeResultCollector.InMemory collector = RangeSortAndLimit.of(request).inMemory();
         long count = select(request, range, revision, collector, maxBytes, budget);
@@ -141,7 +134,7 @@ public final class RangeExecutor {
             }
         }
         budget.keep(held);
-        return count(range, revision);
+        return counter.count(range, revision);
     }
 
     /** See {@link ReadView#rangeInto}. */
@@ -159,7 +152,7 @@ public final class RangeExecutor {
                     stillAllowed.run();
                 }
             }
-            return new RangeResult(revisions.current(), List.of(), more ? count(range, revision) : seen, more);
+            return new RangeResult(revisions.current(), List.of(), more ? counter.count(range, revision) : seen, more);
         }
     }
 
@@ -243,44 +236,6 @@ public final class RangeExecutor {
                 .add(RangeResponse.newBuilder().setHeader(header).build())
                 .add(rows)
                 .add(RangeResponse.newBuilder().setMore(more).setCount(count).build());
-    }
-
-    private long count(KeyRange range, long revision) {
-        long now = counter.count(range);
-        if (revision == revisions.stored()) {
-            return now;
-        }
-        return revisions.stored() - revision < now ? now - addedSince(revision, range) : walk(range, revision);
-    }
-
-    /** Returns by how many keys the range has grown since an earlier revision. */
-    private long addedSince(long revision, KeyRange range) {
-        long added = 0;
-        long seen = 0;
-        try (Cursor changes = reader.cursor(ColumnFamily.HISTORY, HistoryRow.firstKeyOf(revision + 1), null)) {
-            for (; changes.valid(); changes.next()) {
-                HistoryRow row = HistoryRow.decode(changes.key(), changes.valueHead(HistoryRow.HEAD_BYTES));
-                if (row.added() != 0 && range.contains(row.userKey())) {
-                    added += row.added();
-                }
-                if (++seen % KEYS_PER_CHECK == 0) {
-                    stillAllowed.run();
-                }
-            }
-        }
-        return added;
-    }
-
-    private long walk(KeyRange range, long revision) {
-        long count = 0;
-        try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
-            while (scan.advance()) {
-                if (++count % KEYS_PER_CHECK == 0) {
-                    stillAllowed.run();
-                }
-            }
-        }
-        return count;
     }
 
     private RangeResult answer(RangeRequest request, List<byte[]> selected, long count) {

@@ -67,11 +67,9 @@ public final class SnapshotReadView implements ReadView {
         this.permissions = permissions;
         this.counts = counts;
         this.regressionIndex = regressionIndex;
-        this.ranges =
-                new RangeExecutor(snapshot, revisions, range -> counts.count(range, snapshot), this::requireNotCutOff);
+        this.ranges = new RangeExecutor(snapshot, revisions, counts.in(snapshot), this::requireNotCutOff);
         RowReader hurried = snapshot.withDeadline();
-        this.shortRanges =
-                new RangeExecutor(hurried, revisions, range -> counts.count(range, hurried), this::requireNotCutOff);
+        this.shortRanges = new RangeExecutor(hurried, revisions, counts.in(hurried), this::requireNotCutOff);
     }
 
     /** Returns this view on a newer snapshot, which must contain the same state. The caller holds the new view. */
@@ -152,7 +150,7 @@ public final class SnapshotReadView implements ReadView {
         return new RangeExecutor(
                 snapshot,
                 new RevisionBounds(revisions.stored(), revisions.compact()),
-                range -> counts.count(range, snapshot),
+                counts.in(snapshot),
                 this::requireNotCutOff);
     }
 
@@ -229,8 +227,7 @@ public final class SnapshotReadView implements ReadView {
     }
 
     private RangeExecutor longRanges() {
-        return new RangeExecutor(
-                snapshot.uncached(), revisions, range -> counts.count(range, snapshot), this::requireNotCutOff);
+        return new RangeExecutor(snapshot.uncached(), revisions, counts.in(snapshot), this::requireNotCutOff);
     }
 
     private SpilledResponse written(ResponseSpillFile file, Supplier<SpilledResponse> write) {

@@ -38,13 +38,14 @@ class RangeCountIndexTest {
     private Database database;
     private ApplyBatch batch;
     private RangeCountIndex counts;
+    private long revision;
 
     @BeforeEach
     void open() {
         opened = OpenDatabase.in(temp);
         database = opened.database();
         batch = new ApplyBatch(database);
-        counts = RangeCountIndex.read(batch, PIECE_KEYS);
+        counts = RangeCountIndex.read(batch, revision, PIECE_KEYS);
     }
 
     @AfterEach
@@ -75,6 +76,7 @@ class RangeCountIndexTest {
         counts = counts.after(
                 visitor -> changes.forEach(
                         change -> visitor.accept(change.key().toByteArray(), RangeCountIndex.added(change))),
+                ++revision,
                 batch);
         batch.write();
         changes.clear();
@@ -121,7 +123,7 @@ class RangeCountIndexTest {
             }
             write();
             requireRight(counts);
-            requireRight(RangeCountIndex.read(batch, PIECE_KEYS));
+            requireRight(RangeCountIndex.read(batch, revision, PIECE_KEYS));
         }
     }
 
@@ -148,7 +150,7 @@ class RangeCountIndexTest {
         changes.clear();
         batch.delete(ColumnFamily.KEY_COUNTS, new byte[0]);
         batch.write();
-        counts = RangeCountIndex.read(batch, PIECE_KEYS);
+        counts = RangeCountIndex.read(batch, revision, PIECE_KEYS);
         requireRight(counts);
         batch.write();
         assertThat(rows()).isGreaterThan(1_000 / PIECE_KEYS);
