@@ -65,6 +65,7 @@ func record(ctx context.Context, c *clients, p profile, faults func()) (history,
 			return history{}, err
 		}
 		witnesses.Go(func() { watchAll(ctx, recorder, func(revision int64) { c.witness(member, revision) }) })
+		witnesses.Go(func() { requestProgress(ctx, recorder) })
 	}
 	finish := make(chan struct{})
 	if err := startLoops(ctx, c, p, &loops, finish); err != nil {
@@ -145,6 +146,13 @@ func watchAll(ctx context.Context, recorder *client.RecordingClient, saw func(re
 				saw(next - 1)
 			}
 		}
+	}
+}
+
+// requestProgress keeps a stream among those that Lockstep notifies as soon as the revision advances.
+func requestProgress(ctx context.Context, recorder *client.RecordingClient) {
+	for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
+		_ = recorder.RequestProgress(ctx) // It fails only while a fault lasts.
 	}
 }
 

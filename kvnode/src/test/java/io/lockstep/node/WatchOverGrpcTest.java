@@ -228,6 +228,26 @@ class WatchOverGrpcTest {
     }
 
     @Test
+    void progressAskedOnce_isThenNotifiedOfTheLastOfManyWrites() {
+        Watch watch = new Watch(node.channel());
+        watch.request(100);
+        watch.create(key("a").setProgressNotify(true));
+        await().until(() -> watch.answers.size() == 1);
+        put("z", "warms the write path up");
+        watch.send(WatchRequest.newBuilder()
+                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                .build());
+        await().until(() -> watch.answers.size() >= 2);
+
+        for (int i = 0; i < 3; i++) {
+            put("z", "1");
+        }
+
+        await().until(() -> watch.answers.getLast().getHeader().getRevision() == 5);
+        assertThat(watch.answers.getLast().getWatchId()).isEqualTo(-1);
+    }
+
+    @Test
     @Tag("full")
     void progressInterval_isTheOneThatWasSet() {
         node.close();

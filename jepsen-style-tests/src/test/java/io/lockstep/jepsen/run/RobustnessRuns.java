@@ -70,10 +70,14 @@ final class RobustnessRuns {
     }
 
     @ParameterizedTest
-    @CsvSource({"02-everybody-reads-alone, linearization", "09-watch-begins-one-late, watch"})
+    @CsvSource({
+        "mutants/02-everybody-reads-alone, linearization",
+        "mutants/09-watch-begins-one-late, watch",
+        "../kvnode/src/test/mutations/watch/d-prompt-progress-overtakes-an-event, watch"
+    })
     void plantedBug_isFound(String bug, String checker) throws IOException {
         String plain = LockstepServer.classPath();
-        Path jar = PatchCompiler.jar(Path.of("mutants", bug + ".patch").toAbsolutePath(), temp, plain);
+        Path jar = PatchCompiler.jar(Path.of(bug + ".patch").toAbsolutePath(), temp, plain);
         ServerKind server = LockstepServer.onClassPath(jar + File.pathSeparator + plain, List.of(), List.of());
 
         assertThat(verdict(options("kubernetes", "partition-leader", 1, server)))

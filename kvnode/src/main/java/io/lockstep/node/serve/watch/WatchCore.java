@@ -6,9 +6,11 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.state.apply.AppliedChanges;
 import io.lockstep.node.state.mvcc.KeyChange;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -35,18 +37,13 @@ import org.jspecify.annotations.Nullable;
  * to learn which history must be read next, and passes the result of the read to {@link #caughtUp}.
  */
 final class WatchCore {
-    private static final long NO_WATCHER = -1;
-    private static final int PROGRESS_CHECKS_PER_INTERVAL = 50;
-
     private final WatchLimits limits;
     private final LongSupplier revision;
-    private final Jitter jitter;
+    private final ProgressNotifier progress;
     private final EventBudget budget;
     private final WatcherIndex synced = new WatcherIndex();
     /** The watchers that wait for a read of history, first come, first served. */
-    private final Set<Watcher> unsynced = new LinkedHashSet<>();
-    /** The watchers that asked for progress notifications. */
-    private final Set<Watcher> progressing = new LinkedHashSet<>();
+    private final SequencedSet<Watcher> unsynced = new LinkedHashSet<>();
 
     /** Synced watchers have received all events up to this revision. */
     private long syncedTo;
@@ -54,10 +51,12 @@ final class WatchCore {
     /** The read of history that is in flight, if any. */
     private @Nullable CatchUpRead reading;
 
+    /** Whether the last read of history started at the watcher that was furthest behind. */
+    private boolean readFromOldest;
+
     private int watchers;
     private long slowCount;
     private long eventCount;
-    private long progressCheckedNanos;
 
     /** Random delays that keep progress notifications from all being due at once. */
     interface Jitter {
@@ -71,7 +70,7 @@ final class WatchCore {
     WatchCore(WatchLimits limits, LongSupplier revision, Jitter jitter) {
         this.limits = limits;
         this.revision = revision;
-        this.jitter = jitter;
+        this.progress = new ProgressNotifier(limits.progressInterval(), jitter, () -> syncedTo);
         this.budget = new EventBudget(limits);
     }
 
@@ -118,7 +117,7 @@ final class WatchCore {
     private static void refuse(WatchStream stream, long now, String reason) {
         stream.send(
                 WatchResponse.newBuilder()
-                        .setWatchId(NO_WATCHER)
+                        .setWatchId(WatchStream.NO_WATCHER)
                         .setCreated(true)
                         .setCanceled(true)
                         .setCancelReason(reason),
@@ -133,9 +132,7 @@ final class WatchCore {
         watchers++;
         watcher.stream.watchers.put(watcher.id, watcher);
         watcher.stream.send(WatchResponse.newBuilder().setWatchId(watcher.id).setCreated(true), now);
-        if (watcher.progress) {
-            progressing.add(watcher);
-        }
+        progress.add(watcher);
         place(watcher);
         return watcher;
     }
@@ -184,7 +181,7 @@ final class WatchCore {
             case READING -> {}
             case GONE -> throw new IllegalStateException("the watcher has already ended");
         }
-        progressing.remove(watcher);
+        progress.remove(watcher);
         watcher.end();
         watchers--;
     }
@@ -192,60 +189,26 @@ final class WatchCore {
     void close(WatchStream stream) {
         if (!stream.over) {
             stream.over = true;
+            progress.remove(stream);
             stream.watchers.values().forEach(this::forget);
             stream.watchers.clear();
         }
     }
 
-    /**
-     * Answers a progress request as etcd does: once for the whole stream, and only if all its watchers are synced and
-     * none starts in the future.
-     */
-    void progress(WatchStream stream) {
-        if (stream.over || stream.watchers.isEmpty()) {
-            return;
-        }
-        for (Watcher watcher : stream.watchers.values()) {
-            if (!mayNotifyProgress(watcher)) {
-                return;
-            }
-        }
-        stream.send(WatchResponse.newBuilder().setWatchId(NO_WATCHER), syncedTo);
+    /** Answers a progress request. All times are those of {@link System#nanoTime}. */
+    void progress(WatchStream stream, long nowNanos) {
+        progress.request(stream, nowNanos);
     }
 
-    /**
-     * Returns whether a watcher may get a progress notification. A watcher may not if a read of history has taken it
-     * ahead of live delivery: the notification would report an older revision than it has seen.
-     */
-    private boolean mayNotifyProgress(Watcher watcher) {
-        return watcher.state == Watcher.State.SYNCED
-                && watcher.startRevision <= syncedTo
-                && watcher.next <= syncedTo + 1;
+    /** See {@link PromptProgress#run}. */
+    long notifyPromptly(long nowNanos) {
+        return progress.notifyPromptly(nowNanos);
     }
 
-    /** Resumes the streams that wait for memory, and notifies idle watchers. The time is {@link System#nanoTime}. */
+    /** Resumes the streams that wait for memory, and notifies idle watchers. */
     void tick(long nowNanos) {
         budget.tick(nowNanos).forEach(this::ready);
-        long pauseNanos = limits.progressInterval().toNanos() / PROGRESS_CHECKS_PER_INTERVAL;
-        if (progressCheckedNanos != 0 && nowNanos - progressCheckedNanos < pauseNanos) {
-            return;
-        }
-        progressCheckedNanos = nowNanos;
-        for (Watcher watcher : progressing) {
-            if (watcher.progressDueNanos == 0) {
-                watcher.progressDueNanos = nextProgress(nowNanos);
-            } else if (nowNanos - watcher.progressDueNanos >= 0
-                    && mayNotifyProgress(watcher)
-                    && watcher.stream.isReady()) {
-                watcher.stream.send(WatchResponse.newBuilder().setWatchId(watcher.id), syncedTo);
-                watcher.progressDueNanos = nextProgress(nowNanos);
-            }
-        }
-    }
-
-    private long nextProgress(long nowNanos) {
-        long interval = limits.progressInterval().toNanos();
-        return nowNanos + interval + jitter.below(interval / 10 + 1);
+        progress.notifyIdle(nowNanos);
     }
 
     /** Delivers one batch to the synced watchers. Batches must arrive in log order. */
@@ -275,6 +238,7 @@ final class WatchCore {
         List<Watcher> touched = new ArrayList<>();
         ranges.forEach(range -> range.forEach(touched::add));
         new EventBatch(events).forEachGroup(touched, this::deliverLive);
+        progress.revisionAdvanced();
     }
 
     private void deliverLive(List<Watcher> group, List<WatchEvent> events) {
@@ -333,36 +297,45 @@ final class WatchCore {
         stream.blocked.clear();
     }
 
-    /** Returns the next read of history, or null if no watcher needs one or a read is still in flight. */
+    /**
+     * Returns the next read of history, or null if no watcher needs one or a read is still in flight.
+     *
+     * <p>Every other read starts at the watcher that is furthest behind, and picks up the others as it reaches them. Any
+     * number of watchers therefore needs only about two passes over the history. The reads in between serve the watchers
+     * in turn, so that a long replay can't starve a watcher that is only a little behind.
+     */
     @Nullable
     CatchUpRead nextCatchUp() {
         if (reading != null) {
             return null;
         }
-
-        List<Watcher> group = new ArrayList<>();
-        for (Iterator<Watcher> all = unsynced.iterator(); all.hasNext(); ) {
-            Watcher watcher = all.next();
-            if (!watcher.stream.isReady() || budget.isWaiting(watcher.stream)) {
-                all.remove();
-                watcher.state = Watcher.State.BLOCKED;
-                watcher.stream.blocked.add(watcher);
-                continue;
-            }
-            if (group.isEmpty() || canShareRead(group.get(0), watcher)) {
-                watcher.state = Watcher.State.READING;
-                group.add(watcher);
-                all.remove();
-            }
-        }
-        if (group.isEmpty()) {
+        unsynced.removeIf(this::blockIfNotReady);
+        if (unsynced.isEmpty()) {
             return null;
         }
+        readFromOldest = !readFromOldest;
+        Watcher first = readFromOldest
+                ? Collections.min(unsynced, Comparator.comparingLong(watcher -> watcher.next))
+                : unsynced.getFirst();
+        List<Watcher> group = unsynced.stream()
+                .filter(watcher -> canShareRead(first, watcher))
+                .toList();
+        for (Watcher watcher : group) {
+            watcher.state = Watcher.State.READING;
+            unsynced.remove(watcher);
+        }
         reading = new CatchUpRead(
-                group.get(0).next,
-                group,
-                new CatchUpBuffer(limits.maxRecentChanges(), limits.maxRecentBytes(), syncedTo));
+                first.next, group, new CatchUpBuffer(limits.maxRecentChanges(), limits.maxRecentBytes(), syncedTo));
         return reading;
+    }
+
+    private boolean blockIfNotReady(Watcher watcher) {
+        boolean blocked = !watcher.stream.isReady() || budget.isWaiting(watcher.stream);
+        if (blocked) {
+            watcher.state = Watcher.State.BLOCKED;
+            watcher.stream.blocked.add(watcher);
+        }
+        return blocked;
     }
 
     private static boolean canShareRead(Watcher first, Watcher other) {

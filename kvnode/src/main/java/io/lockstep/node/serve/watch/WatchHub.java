@@ -47,6 +47,9 @@ public final class WatchHub implements AutoCloseable {
     /** The permissions against which all watchers were last checked. Each change makes a new object. Watch thread only. */
     private @Nullable Object checked;
 
+    /** Whether a timer waits for the next round of {@link PromptProgress}. Watch thread only. */
+    private boolean roundScheduled;
+
     private final ScheduledExecutorService thread = daemon("lockstep-watch");
     private final ScheduledExecutorService reads = daemon("lockstep-watch-reads");
     private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
@@ -207,6 +210,7 @@ public final class WatchHub implements AutoCloseable {
         try {
             watched = true;
             task.accept(core);
+            notifyPromptly();
             startReading();
             watched = core.watchers() > 0;
             stats = core.stats(streams.size());
@@ -222,6 +226,14 @@ public final class WatchHub implements AutoCloseable {
         List<WatchStream> all = List.copyOf(streams);
         streams.clear();
         all.forEach(stream -> stream.fail(bug));
+    }
+
+    private void notifyPromptly() {
+        long waitNanos = core.notifyPromptly(System.nanoTime());
+        if (waitNanos > 0 && !roundScheduled && !thread.isShutdown()) {
+            roundScheduled = true;
+            thread.schedule(() -> run(_ -> roundScheduled = false), waitNanos, TimeUnit.NANOSECONDS);
+        }
     }
 
     private void startReading() {

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * the other methods.
  */
 public final class WatchStream {
+    /** The watch id of a response that is not about one watcher. */
+    static final long NO_WATCHER = -1;
+
     private final WatchHub hub;
     private final WatchResponseSink sink;
     /** Whether a ready signal is queued. The event loop sets it, and the watch thread clears it. */
@@ -28,6 +31,12 @@ public final class WatchStream {
     final Map<Long, Watcher> watchers = new HashMap<>();
     /** The watchers that wait until the sink is ready again. */
     final Set<Watcher> blocked = new LinkedHashSet<>();
+
+    /** When the client last requested progress, if {@link PromptProgress} has the stream. */
+    long progressRequestedNanos;
+
+    /** The revision of the last progress notification for the whole stream. */
+    long notifiedRevision;
 
     private long nextId;
     boolean over;
@@ -68,7 +77,7 @@ public final class WatchStream {
 
     /** Requests a progress notification for the whole stream. None is sent if one of its watchers is behind. */
     public CompletableFuture<?> progress() {
-        return hub.submit(core -> core.progress(this));
+        return hub.submit(core -> core.progress(this, System.nanoTime()));
     }
 
     /** Signals that the sink accepts events again. */

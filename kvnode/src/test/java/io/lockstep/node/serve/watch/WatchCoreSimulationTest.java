@@ -34,7 +34,7 @@ class WatchCoreSimulationTest {
     private static final int MAX_RESPONSE_BYTES = 4 * 200;
 
     private static final WatchLimits LIMITS = new WatchLimits(
-            1 << 20, 600, new ChangeChunk.Limit(3, 1 << 20, 1 << 20), 4, 1 << 20, 40, 80, Duration.ofSeconds(10));
+            1 << 20, 600, new ChangeChunk.Limit(3, 1 << 20, 1 << 20), 4, 1 << 20, 40, 80, Duration.ofDays(1));
     /** The streams need a hub, but the simulation never uses its threads. */
     private static final WatchHub HUB = new WatchHub(LIMITS, () -> {
         throw new IllegalStateException("not asked here");
@@ -78,6 +78,7 @@ class WatchCoreSimulationTest {
         Random random = new Random(seed);
         for (int i = 0; i < STEPS; i++) {
             step(random);
+            notifyPromptly();
             checkMemory();
         }
         settle();
@@ -181,6 +182,7 @@ class WatchCoreSimulationTest {
         WatchCreateRequest built = request.setPrevKv(random.nextInt(3) == 0)
                 .setWithStamps(random.nextInt(4) == 0)
                 .setFragment(random.nextInt(3) == 0)
+                .setProgressNotify(!client.sink.json)
                 .build();
         long now = history.revision;
         int before = client.sink.answers.size();
@@ -242,11 +244,24 @@ class WatchCoreSimulationTest {
 
     private void progress(Random random) {
         Client client = pick(random);
-        int before = client.sink.answers.size();
-        core.progress(client.stream);
-        for (RecordingSink.Answer answer : client.sink.answers.subList(before, client.sink.answers.size())) {
-            assertThat(answer.response().getWatchId()).isEqualTo(-1);
-            client.watchers.forEach(watcher -> checkUpTo(client, watcher, answer.revision()));
+        checkNotifications(() -> core.progress(client.stream, nowNanos));
+    }
+
+    private void notifyPromptly() {
+        nowNanos += PromptProgress.MIN_PAUSE_NANOS;
+        checkNotifications(() -> core.notifyPromptly(nowNanos));
+    }
+
+    private void checkNotifications(Runnable notify) {
+        List<Integer> before =
+                clients.stream().map(client -> client.sink.answers.size()).toList();
+        notify.run();
+        for (int i = 0; i < clients.size(); i++) {
+            Client client = clients.get(i);
+            for (RecordingSink.Answer answer : client.sink.answers.subList(before.get(i), client.sink.answers.size())) {
+                assertThat(answer.response().getWatchId()).isEqualTo(-1);
+                client.watchers.forEach(watcher -> checkUpTo(client, watcher, answer.revision()));
+            }
         }
     }
 

@@ -12,7 +12,9 @@ import io.lockstep.node.state.mvcc.ChangeChunk;
 import io.lockstep.node.state.mvcc.KeyChange;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -111,29 +113,29 @@ class WatchCoreTest {
                 stream, watch("a").setStartRevision(4).setProgressNotify(true).build());
         happen("a");
         happen("a");
-        core.progress(stream);
+        core.progress(stream, 0);
         core.tick(1);
         core.tick(TimeUnit.SECONDS.toNanos(20));
         assertThat(sink.answers).hasSize(1);
 
         happen("a");
         assertThat(sink.of(0)).containsExactly("4+a");
-        core.progress(stream);
+        core.progress(stream, 0);
         assertThat(sink.last().getWatchId()).isEqualTo(-1);
     }
 
     @Test
     void progress_withoutWatchersOrWithAnUnsyncedOne_isNotAnswered() {
-        core.progress(stream);
+        core.progress(stream, 0);
         assertThat(sink.answers).isEmpty();
 
         happen("a");
         core.create(stream, watch("a").setStartRevision(2).build());
-        core.progress(stream);
+        core.progress(stream, 0);
         assertThat(sink.answers).hasSize(1);
 
         catchUp();
-        core.progress(stream);
+        core.progress(stream, 0);
         assertThat(sink.of(0)).containsExactly("2+a");
         assertThat(sink.answers.get(2).response().getWatchId()).isEqualTo(-1);
         assertThat(sink.answers.get(2).revision()).isEqualTo(2);
@@ -149,7 +151,7 @@ class WatchCoreTest {
         core.create(stream, watch("a").build());
         AppliedChanges waiting = history.batch(List.of(List.of("a")));
 
-        core.progress(stream);
+        core.progress(stream, 0);
         assertThat(sink.answers.get(1).revision()).isEqualTo(1);
         core.changes(waiting);
 
@@ -166,14 +168,50 @@ class WatchCoreTest {
         catchUp();
         assertThat(sink.of(1)).containsExactly("2+a");
 
-        core.progress(stream);
+        core.progress(stream, 0);
         core.tick(1);
         core.tick(TimeUnit.SECONDS.toNanos(20));
         assertThat(sink.answers).hasSize(3);
 
         core.changes(waiting);
-        core.progress(stream);
+        core.progress(stream, 0);
         assertThat(sink.answers.get(3).revision()).isEqualTo(2);
+    }
+
+    @Test
+    void manyWatchersAtDifferentOldRevisions_shareAboutTwoPassesOverHistory() {
+        int chunks = 50;
+        int revisions = chunks * LIMITS.history().changes();
+        history.batch(Collections.nCopies(revisions, List.of("busy")));
+        happen("a");
+        Random random = new Random(1);
+        for (int i = 0; i < 200; i++) {
+            core.create(
+                    stream,
+                    watch("a").setStartRevision(2 + random.nextInt(revisions)).build());
+        }
+
+        int reads = 0;
+        for (; core.unsynced() > 0; reads++) {
+            catchUp();
+        }
+
+        assertThat(reads).isLessThanOrEqualTo(2 * (chunks + 1));
+        assertThat(sink.of(199)).containsExactly(history.revision + "+a");
+    }
+
+    @Test
+    void watcherThatIsALittleBehind_doesNotWaitForALongReplay() {
+        history.batch(Collections.nCopies(50 * LIMITS.history().changes(), List.of("busy")));
+        happen("a");
+        core.create(stream, watch("a").setStartRevision(2).build());
+        core.create(stream, watch("a").setStartRevision(history.revision).build());
+
+        catchUp();
+        catchUp();
+
+        assertThat(sink.of(0)).isEmpty();
+        assertThat(sink.of(1)).containsExactly(history.revision + "+a");
     }
 
     @Test
