@@ -27,10 +27,11 @@ final class GrpcPieces implements Pieces {
     private final int streamId;
     private final Iterator<ResponseRun.Response> responses;
 
-    /** The rest of the current message is in these three, in this order. */
-    private ByteBuffer head = ByteBuffer.allocate(0);
+    /** The rest of the current message is in these four, in this order. */
+private ByteBuffer prefix = ByteBuffer.allocate(0);
 
-    private ByteBuffer events = head;
+private ByteBuffer head = prefix;
+private ByteBuffer events = prefix;
     private @Nullable SpilledResponse file;
 
     /** An upper bound of what is left, which is exact for a file. */
@@ -48,15 +49,14 @@ final class GrpcPieces implements Pieces {
     GrpcPieces(GrpcConnection connection, int streamId, SpilledResponse file) {
         this(connection, streamId, List.of());
         this.file = file;
-        head = prefixed(new byte[0], file.sizeBytes());
+        prefix = prefix(file.sizeBytes());
         leftBytes = (long) GrpcConnection.PREFIX_BYTES + file.sizeBytes();
     }
 
-    private static ByteBuffer prefixed(byte[] start, int moreBytes) {
-        return ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES + start.length)
+    private static ByteBuffer prefix(int messageBytes) {
+        return ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES)
                 .put((byte) 0)
-                .putInt(start.length + moreBytes)
-                .put(start)
+                .putInt(messageBytes)
                 .flip();
     }
 
@@ -66,7 +66,7 @@ final class GrpcPieces implements Pieces {
     }
 
     private boolean isWithinMessage() {
-        return head.hasRemaining() || events.hasRemaining() || (file != null && leftBytes > 0);
+        return prefix.hasRemaining() || head.hasRemaining() || events.hasRemaining() || (file != null && leftBytes > 0);
     }
 
     /** A file's memory is reserved, so its piece need not shrink to what the client accepts now. */
@@ -112,9 +112,10 @@ final class GrpcPieces implements Pieces {
             ResponseRun.Response next = responses.next();
             events = ByteBuffer.wrap(
                     next.events() == null ? new byte[0] : next.events().protobuf());
-            head = prefixed(next.head().toByteArray(), events.remaining());
+            head = ByteBuffer.wrap(next.head().toByteArray());
+prefix = prefix(head.remaining() + events.remaining());
         }
-        ByteBuffer from = head.hasRemaining() ? head : events;
+        ByteBuffer from = prefix.hasRemaining() ? prefix : head.hasRemaining() ? head : events;
         if (file != null && !from.hasRemaining()) {
             int bytes = file.read(piece.nioBuffer(piece.writerIndex(), piece.writableBytes()));
             piece.writerIndex(piece.writerIndex() + bytes);
