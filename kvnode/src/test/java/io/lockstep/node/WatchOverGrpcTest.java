@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -228,23 +229,23 @@ class WatchOverGrpcTest {
     }
 
     @Test
-    void progressAskedOnce_isThenNotifiedOfTheLastOfManyWrites() {
+    void progressAsked_isFollowedByNotificationsOfLaterWrites() {
         Watch watch = new Watch(node.channel());
-        watch.request(100);
+        watch.request(Integer.MAX_VALUE);
         watch.create(key("a").setProgressNotify(true));
-        await().until(() -> watch.answers.size() == 1);
-        put("z", "warms the write path up");
-        watch.send(WatchRequest.newBuilder()
-                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                .build());
-        await().until(() -> watch.answers.size() >= 2);
+        AtomicInteger requests = new AtomicInteger();
 
-        for (int i = 0; i < 3; i++) {
+        await().until(() -> {
+            requests.incrementAndGet();
+            watch.send(WatchRequest.newBuilder()
+                    .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                    .build());
             put("z", "1");
-        }
+            put("z", "2");
+            return watch.answers.stream().filter(answer -> answer.getWatchId() == -1).count() > requests.get();
+        });
 
-        await().until(() -> watch.answers.getLast().getHeader().getRevision() == 5);
-        assertThat(watch.answers.getLast().getWatchId()).isEqualTo(-1);
+        assertThat(watch.events()).isEmpty();
     }
 
     @Test

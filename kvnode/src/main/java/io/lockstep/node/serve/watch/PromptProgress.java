@@ -10,17 +10,17 @@ import java.util.function.Consumer;
  *
  * <p><b>Problem.</b> Kubernetes' API server answers a consistent read from its cache, once its watch has reached the
  * store's revision. The watch of a quiet resource gets there only by a progress notification, which the API server
- * requests every 100 ms. A read therefore waits for 50 ms on average.
+ * requests at most every 100 ms. If reads are frequent, each therefore waits for 50 ms on average.
  *
- * <p><b>Rule.</b> For a while after each request, a stream is notified as soon as the revision advances. This applies
- * only if all its watchers have set {@code progress_notify}, so they expect notifications at any time.
+ * <p><b>Rule.</b> Until the API server can request again, its stream is notified as soon as the revision advances. This
+ * applies only if all its watchers have set {@code progress_notify}, so they expect notifications at any time.
  *
  * <p><b>Bounds.</b> The streams take turns, in rounds. The pause after a round grows with the round's work, so a member
  * sends at most 1,000 such notifications a second, and a stream gets at most 100. Only the watch thread calls this class.
  */
 final class PromptProgress {
-    /** How long a stream is notified after its last request. */
-    static final long REQUEST_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** How long a stream is notified after its last request. A longer time would only cost CPU time where reads are rare. */
+    static final long REQUEST_LIFETIME_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
     static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 

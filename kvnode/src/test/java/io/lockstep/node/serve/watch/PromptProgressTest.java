@@ -136,32 +136,34 @@ class PromptProgressTest {
     }
 
     @Test
-    void manyStreamsUnderConstantWrites_shareAThousandNotificationsASecondEvenly() {
+    void manyStreamsUnderConstantWrites_shareAtMostAThousandNotificationsASecond() {
         List<Client> clients = Stream.generate(() -> new Client().watch(true).request())
                 .limit(300)
                 .toList();
 
         for (int i = 0; i < 1_000; i++) {
             change(MILLI, "other");
+            if (i % 100 == 99) {
+                clients.forEach(Client::request);
+            }
         }
 
-        assertThat(clients).allSatisfy(client -> assertThat(client.notified()).hasSizeBetween(1 + 3, 1 + 4));
-    }
+        int requests = 11;
+        assertThat(clients).allSatisfy(client -> assertThat(client.notified()).hasSizeBetween(requests + 1, requests + 4));
+}
 
     @Test
     void manyStreamsAfterTheLastWrite_areAllNotifiedOfIt_alsoIfOthersLeave() {
-        List<Client> clients = Stream.generate(() -> new Client().watch(true).request())
-                .limit(300)
-                .toList();
+        List<Client> clients = Stream.generate(() -> new Client().watch(true).request()).limit(150).toList();
 
         long waitNanos = change(0, "other");
-        clients.subList(0, 100).forEach(client -> core.close(client.stream));
-        while (waitNanos > 0) {
+        clients.subList(0, 60).forEach(client -> core.close(client.stream));
+while (waitNanos > 0) {
             nowNanos += waitNanos;
             waitNanos = core.notifyPromptly(nowNanos);
         }
 
-        assertThat(clients.subList(100, 300))
+        assertThat(clients.subList(60, 150))
                 .allSatisfy(client -> assertThat(client.notified()).containsExactly(1L, 2L));
     }
 }
