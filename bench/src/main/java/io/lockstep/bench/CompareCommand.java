@@ -9,6 +9,7 @@ import io.lockstep.bench.compare.WarmUp;
 import io.lockstep.bench.crowd.CrowdComparison;
 import io.lockstep.bench.crowd.CrowdLoad;
 import io.lockstep.bench.crowd.CrowdRunner;
+import io.lockstep.bench.kubernetes.KubernetesComparison;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.WorkloadMix;
 import java.io.IOException;
@@ -34,10 +35,8 @@ final class CompareCommand extends MeasurementCommand {
     private static final int PAIRS_FOR_AN_INTERVAL = 10;
     private static final List<String> NOT_WITH_LIGHT =
             List.of("--seconds", "--warmup", "--clients", "--rate", "--mix", "--followers", "--html");
-    private static final List<String> NOT_WITH_CROWDS = List.of(
+    private static final List<String> NOT_WITH_CROWDS_OR_KUBERNETES = List.of(
             "--light",
-            "--tls",
-            "--millicores",
             "--pairs",
             "--first-warmup",
             "--rate",
@@ -73,6 +72,20 @@ final class CompareCommand extends MeasurementCommand {
                     + ", and --warmup and --seconds are " + CROWD_SECONDS + ". Exits with 1 if --subject fails a call"
                     + " of a client that is not greedy.")
     List<String> crowds = new ArrayList<>();
+
+    @Option(
+            names = "--kubernetes",
+            description = "Give new clusters a steady load like that of Kubernetes, all at the same time, and print"
+                    + " their latency, CPU time and memory. By default --seconds is then "
+                    + KubernetesComparison.DEFAULT_SECONDS + ". Exits with 1 if a call fails or an event is missed.")
+    boolean kubernetes;
+
+    @Option(
+            names = "--also",
+            paramLabel = "SYSTEM",
+            showDefaultValue = Visibility.NEVER,
+            description = "A further system for --kubernetes, named as for --subject. Can be repeated.")
+    List<String> furtherSystems = new ArrayList<>();
 
     @Option(names = "--pairs", paramLabel = "N", description = "Number of warm runs of each load on each system.")
     int pairs = 3;
@@ -118,7 +131,7 @@ final class CompareCommand extends MeasurementCommand {
             paramLabel = "SYSTEM",
             description =
                     "System to measure: lockstep, lockstep=OPTIONS (with more JVM options; -cp selects another"
-                            + " build), installed=FOLDER (an unpacked tarball),"
+                            + " build), installed=FOLDER (an unpacked tarball; JVM options may follow),"
                             + " patched=FILE (Lockstep with a patch of its sources), archiving (Lockstep with an archive in a folder), etcd, etcd=BINARY or null.")
     String subject = "lockstep";
 
@@ -126,7 +139,7 @@ final class CompareCommand extends MeasurementCommand {
             names = "--peer",
             paramLabel = "SYSTEM",
             description = "System to compare with, named as for --subject. etcd is found through ETCD_BIN or the PATH."
-                    + " --crowds also takes none.")
+                    + " --crowds and --kubernetes also take none.")
     String peer = "etcd";
 
     @Option(
@@ -192,6 +205,13 @@ final class CompareCommand extends MeasurementCommand {
 
     @Override
     boolean measure() throws IOException, InterruptedException {
+        if (kubernetes) {
+            compareKubernetes();
+            return true;
+        }
+        if (!furtherSystems.isEmpty()) {
+            throw usage("--also needs --kubernetes: the other loads compare only --subject and --peer");
+        }
         if (!crowds.isEmpty()) {
             return compareCrowds();
         }
@@ -238,16 +258,32 @@ final class CompareCommand extends MeasurementCommand {
         });
     }
 
+    private void compareKubernetes() throws IOException, InterruptedException {
+        rejectWith("--kubernetes", NOT_WITH_CROWDS_OR_KUBERNETES);
+        rejectWith("--kubernetes", List.of("--crowds", "--clients", "--warmup"));
+        int length = isGiven("--seconds") ? seconds : KubernetesComparison.DEFAULT_SECONDS;
+        within("--seconds", length, 1, KubernetesComparison.MAX_SECONDS);
+        List<SystemUnderTest> systems = Stream.concat(
+                        peer.equals("none") ? Stream.of(subject) : Stream.of(peer, subject), furtherSystems.stream())
+                .map(name -> realCluster("--kubernetes", name))
+                .toList();
+        CpuStealTime start = CpuStealTime.now();
+        String report = new KubernetesComparison(length, servers.folder(), this::own, this::printNote)
+                .run(deployment.apply(systems, servers.folder(), this));
+        printLine("%s%n%s", report, CpuStealTime.now().since(start));
+    }
+
     private boolean compareCrowds() throws IOException, InterruptedException {
-        rejectWith("--crowds", NOT_WITH_CROWDS);
+        rejectWith("--crowds", NOT_WITH_CROWDS_OR_KUBERNETES);
+        rejectWith("--crowds", List.of("--tls", "--millicores"));
         List<Integer> sizes = isGiven("--clients") ? clients : List.of(CROWD_CLIENTS);
         sizes.forEach(size -> within("--clients", size, 1, CrowdLoad.MAX_CLIENTS));
         within("--warmup", warmupSeconds, 0, MAX_CROWD_SECONDS);
         within("--seconds", seconds, 1, MAX_CROWD_SECONDS);
         CrowdComparison comparison =
                 new CrowdComparison(checked(() -> CrowdLoad.named(crowds)), sizes, line -> printLine("%s", line));
-        SystemUnderTest subjectSystem = servingCrowds(subject);
-        SystemUnderTest peerSystem = peer.equals("none") ? null : servingCrowds(peer);
+        SystemUnderTest subjectSystem = realCluster("--crowds", subject);
+        SystemUnderTest peerSystem = peer.equals("none") ? null : realCluster("--crowds", peer);
         boolean allServed = measureCrowds(comparison, subjectSystem);
         if (peerSystem != null) {
             measureCrowds(comparison, peerSystem);
@@ -256,10 +292,10 @@ final class CompareCommand extends MeasurementCommand {
         return allServed;
     }
 
-    private SystemUnderTest servingCrowds(String name) {
+    private SystemUnderTest realCluster(String mode, String name) {
         SystemUnderTest system = checked(() -> servers.named(name));
         if (!system.hasFollowers()) {
-            throw usage("--crowds can't measure " + system.label() + ": choose lockstep or etcd");
+            throw usage(mode + " can't measure " + system.label() + ": choose lockstep or etcd");
         }
         return system;
     }

@@ -128,6 +128,32 @@ class CompareCommandTest {
     }
 
     @Test
+    void compare_kubernetesWithTls_getsAnEventForEachWriteOfBothSystems() {
+        assertThat(execute("compare", "--kubernetes", "--tls", "--seconds=4", "--dir=" + folder))
+                .as(err.toString())
+                .isZero();
+        // Of the 512 writes, up to 40 change nothing if a deletion meets another write of the same pod.
+        assertThat(out.toString())
+                .containsPattern("1. etcd \\S+: no call failed, and the watchers got all (4[7-9]|5[01])\\d events")
+                .containsPattern("2. lockstep: no call failed, and the watchers got all (4[7-9]|5[01])\\d events")
+                .containsPattern("\n4.0 .* \\d+/\\d+/\\d+\n")
+                .containsPattern("\n2. lockstep( +[0-9.]+){5}\n");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--also=lockstep, --also needs --kubernetes",
+        "--kubernetes --rate=5, --kubernetes has its own loads and its own table: leave out --rate",
+        "--kubernetes --seconds=3601, --seconds is 3601",
+        "--kubernetes --peer=none --also=null, --kubernetes can't measure null"
+    })
+    void compare_kubernetesWithAWrongOption_isAUsageError(String options, String message) {
+        assertThat(execute(("compare " + options).split(" ", -1))).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(err.toString()).startsWith(message);
+    }
+
+    @Test
     void compare_lightWithAnotherLoad_isAUsageError() {
         assertThat(execute("compare", "--light", "--peer=lockstep", "--clients=8"))
                 .isEqualTo(CommandLine.ExitCode.USAGE);

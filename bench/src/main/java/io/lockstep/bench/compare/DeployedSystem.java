@@ -2,7 +2,6 @@ package io.lockstep.bench.compare;
 
 import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LeanConnections;
-import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.client.ClientTls;
@@ -67,7 +66,7 @@ public record DeployedSystem(
     }
 
     @Override
-    public LoadClient connectLean(List<String> endpoints) {
+    public LeanConnections connectLean(List<String> endpoints) {
         return new LeanConnections(endpoints, client());
     }
 

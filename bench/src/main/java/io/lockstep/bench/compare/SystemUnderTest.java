@@ -54,7 +54,7 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
     }
 
     /** Opens the connections of a comparison: one to each endpoint, from the cheapest client that there is. */
-    default LoadClient connectLean(List<String> endpoints) {
+    default LeanConnections connectLean(List<String> endpoints) {
         return new LeanConnections(endpoints, null);
     }
 
@@ -173,8 +173,12 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
         }
     }
 
-    /** Lockstep from an unpacked tarball of any release, with that tarball's Java, options and caches. */
-    record Installed(Path home) implements SystemUnderTest {
+    /**
+     * Lockstep from an unpacked tarball of any release, with that tarball's Java, options and caches.
+     *
+     * @param javaOptions more JVM options for the launcher; empty for none
+     */
+    record Installed(Path home, String javaOptions) implements SystemUnderTest {
         private static final String LAUNCHER = "bin/kv";
 
         public Installed {
@@ -185,14 +189,23 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
             }
         }
 
+        /** Parses a folder that JVM options may follow. The folder may contain spaces. */
+        static Installed parse(String text) {
+            String[] parts = text.split(" +(?=-\\S)", 2);
+            return new Installed(Path.of(parts[0]), parts.length == 1 ? "" : parts[1]);
+        }
+
         @Override
         public String label() {
-            return String.valueOf(home.getFileName());
+            return home.getFileName() + (javaOptions.isEmpty() ? "" : "*");
         }
 
         @Override
         public List<String> command(ServerKind.Launch launch) {
-            return Stream.concat(Stream.of(home.resolve(LAUNCHER).toString(), "node"), launch.flags().stream())
+            List<String> environment =
+                    javaOptions.isEmpty() ? List.of() : List.of("env", "LOCKSTEP_JVM_OPTIONS=" + javaOptions);
+            return Stream.of(environment, List.of(home.resolve(LAUNCHER).toString(), "node"), launch.flags())
+                    .flatMap(List::stream)
                     .toList();
         }
     }
@@ -296,7 +309,7 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
         }
 
         @Override
-        public LoadClient connectLean(List<String> endpoints) {
+        public LeanConnections connectLean(List<String> endpoints) {
             return system.connectLean(endpoints);
         }
     }
@@ -327,7 +340,7 @@ public interface SystemUnderTest extends LoopbackCluster.Servers {
         } else if (word.startsWith(PATCHED)) {
             return new Patched(Path.of(word.substring(PATCHED.length())), javaOptions);
         } else if (word.startsWith(INSTALLED)) {
-            return new Installed(Path.of(word.substring(INSTALLED.length())));
+            return Installed.parse(word.substring(INSTALLED.length()));
         } else if (word.equals("archiving")) {
             // The members run in their cluster's folder, so this relative path gives them all the same archive.
             return new Wrapped(List.of(), new Lockstep(word, javaOptions), List.of("--archive=archive"));

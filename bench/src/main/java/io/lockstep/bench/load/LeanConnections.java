@@ -13,6 +13,7 @@ import io.netty.handler.ssl.SslContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ public final class LeanConnections extends LoadClient {
     private final EventLoop eventLoop = Sockets.newEventLoop("bench-io").next();
     private final List<Connection> connections = new ArrayList<>();
     private final Dialer dialer;
+    private int nextConnection;
 
     /**
      * Connects, and waits for the handshakes.
@@ -44,6 +46,17 @@ public final class LeanConnections extends LoadClient {
                 throw new LoadFailedException("the member at " + endpoint + " accepts no connection");
             }
         }
+    }
+
+    /** Returns the event loop of the connections. */
+    public Executor executor() {
+        return eventLoop;
+    }
+
+    /** Returns the connections in turn, for calls that are no {@link Operation}. Only the event loop may use them. */
+    public Connection next() {
+        nextConnection = (nextConnection + 1) % connections.size();
+        return connections.get(nextConnection);
     }
 
     @Override

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.SplittableRandom;
 
 /** The bytes from which a load takes its values, so that generating each value does not distort the measurement. */
-final class ValuePool {
+public final class ValuePool {
     private static final int POOL_BYTES = 4 << 20;
 
     /**
@@ -18,7 +18,7 @@ final class ValuePool {
 
     private final ByteString bytes;
 
-    ValuePool(SplittableRandom random, boolean compressible) {
+    public ValuePool(SplittableRandom random, boolean compressible) {
         byte[] pool = new byte[POOL_BYTES];
         random.nextBytes(pool);
         if (compressible) {
@@ -29,7 +29,7 @@ final class ValuePool {
         bytes = ByteString.copyFrom(pool);
     }
 
-    ByteString value(SplittableRandom random, int size) {
+    public ByteString value(SplittableRandom random, int size) {
         int from = random.nextInt(POOL_BYTES - size);
         return bytes.substring(from, from + size);
     }

@@ -147,6 +147,9 @@ class ComparisonTest {
         assertThat(SystemUnderTest.named("installed=" + folder, JAVA_OPTIONS)
                         .command(new ServerKind.Launch(member, List.of(member), "bench", folder, false)))
                 .startsWith(launcher.toString(), "node", "--name", "n1");
+        assertThat(SystemUnderTest.named("installed=" + folder + " -Xmx1g -Da=b", JAVA_OPTIONS)
+                        .command(new ServerKind.Launch(member, List.of(member), "bench", folder, false)))
+                .startsWith("env", "LOCKSTEP_JVM_OPTIONS=-Xmx1g -Da=b", launcher.toString(), "node");
     }
 
     @Test
