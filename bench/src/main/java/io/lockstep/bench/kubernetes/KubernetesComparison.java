@@ -69,14 +69,19 @@ public record KubernetesComparison(int seconds, Path folder, Consumer<AutoClosea
 
     private void load(List<LoadedCluster> clusters) throws InterruptedException {
         int perSecond = ApiServerLoad.CALLS_PER_SECOND * clusters.size();
-        for (int interval = 1; interval <= INTERVALS; interval++) {
-            progress.accept("interval " + interval + " of " + INTERVALS);
-            clusters.forEach(LoadedCluster::sample);
-            Pacer.run(
-                    perSecond,
-                    (long) perSecond * seconds / INTERVALS,
-                    (number, dueNanos) ->
-                            clusters.get((int) (number % clusters.size())).startNextCall(dueNanos));
+        long perInterval = (long) perSecond * seconds / INTERVALS;
+        long beginNanos = System.nanoTime();
+        for (long number = 0; number < perInterval * INTERVALS; number++) {
+            long dueNanos = beginNanos + (long) (number * 1e9 / perSecond);
+            // Even a sleep of no time yields the core, so on a busy machine overdue calls would never catch up.
+            if (dueNanos - System.nanoTime() > 0) {
+                Pacer.sleepUntil(dueNanos);
+            }
+            if (number % perInterval == 0) {
+                progress.accept("interval " + (number / perInterval + 1) + " of " + INTERVALS);
+                clusters.forEach(LoadedCluster::sample);
+            }
+            clusters.get((int) (number % clusters.size())).startNextCall(dueNanos);
         }
         clusters.forEach(LoadedCluster::sample);
     }
