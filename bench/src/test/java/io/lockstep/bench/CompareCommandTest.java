@@ -132,10 +132,10 @@ class CompareCommandTest {
         assertThat(execute("compare", "--kubernetes", "--tls", "--seconds=4", "--dir=" + folder))
                 .as(err.toString())
                 .isZero();
-        // Of the 512 writes, up to 40 change nothing if a deletion meets another write of the same pod.
+        // Of the 220 writes, up to 16 change nothing if a deletion meets another write of the same pod.
         assertThat(out.toString())
-                .containsPattern("1. etcd \\S+: no call failed, and the watchers got all (4[7-9]|5[01])\\d events")
-                .containsPattern("2. lockstep: no call failed, and the watchers got all (4[7-9]|5[01])\\d events")
+                .containsPattern("1. etcd \\S+: no call failed, and the watchers got all 2[0-2]\\d events")
+                .containsPattern("2. lockstep: no call failed, and the watchers got all 2[0-2]\\d events")
                 .containsPattern("\n4.0 .* \\d+/\\d+/\\d+\n")
                 .containsPattern("\n2. lockstep( +[0-9.]+){5}\n");
         assertThat(folder).isEmptyDirectory();

@@ -25,11 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls of an API server to one cluster. The pacing thread calls this class, which does its work on the event loop. */
 final class ApiServerLoad {
-    /** The sum of the rates in the constructor. */
-    static final int CALLS_PER_SECOND = 250;
+    /** The sum of the rates in the constructor. At this rate, three new clusters fit on two cores. */
+    static final int CALLS_PER_SECOND = 100;
 
     private static final int CALLS_PER_MINUTE = 60 * CALLS_PER_SECOND;
-    private static final int CALLS_PER_PROGRESS_REQUEST = CALLS_PER_SECOND / 10;
     private static final int CALLS_BEFORE_COMPACTION = 2 * CALLS_PER_SECOND;
     /** An hour, and the minute for which the API server reuses the lease. */
     private static final int EVENT_LEASE_SECONDS = 3_660;
@@ -63,16 +62,16 @@ final class ApiServerLoad {
         stores = onEventLoop(() -> Stream.of(Resource.values())
                 .map(resource -> watched(new ResourceStore(resource, members, values)))
                 .toList());
-        add(40, Latencies::writes, () -> store(Resource.PODS).put(0));
-        add(5, Latencies::writes, () -> store(Resource.PODS).delete());
-        add(2, Latencies::writes, () -> store(Resource.PODS).conflict());
-        add(5, Latencies::writes, () -> store(Resource.NODES).put(0));
-        add(8, Latencies::writes, () -> store(Resource.DEPLOYMENTS).put(0));
-        add(5, Latencies::writes, () -> store(Resource.CONFIGMAPS).put(0));
-        add(50, Latencies::writes, () -> store(Resource.LEASES).put(0));
-        add(15, Latencies::writes, () -> eventLease.thenCompose(store(Resource.EVENTS)::put));
-        add(109, Latencies::reads, () -> storeInTurn(started).get());
-        add(10, Latencies::reads, () -> storeInTurn(started).consistentRead());
+        add(20, Latencies::writes, () -> store(Resource.PODS).put(0));
+        add(2, Latencies::writes, () -> store(Resource.PODS).delete());
+        add(1, Latencies::writes, () -> store(Resource.PODS).conflict());
+        add(2, Latencies::writes, () -> store(Resource.NODES).put(0));
+        add(3, Latencies::writes, () -> store(Resource.DEPLOYMENTS).put(0));
+        add(2, Latencies::writes, () -> store(Resource.CONFIGMAPS).put(0));
+        add(20, Latencies::writes, () -> store(Resource.LEASES).put(0));
+        add(6, Latencies::writes, () -> eventLease.thenCompose(store(Resource.EVENTS)::put));
+        add(39, Latencies::reads, () -> storeInTurn(started).get());
+        add(4, Latencies::reads, () -> storeInTurn(started).consistentRead());
         add(1, Latencies::lists, () -> storeInTurn(started / CALLS_PER_SECOND).list());
     }
 
@@ -115,9 +114,7 @@ final class ApiServerLoad {
         if (started % CALLS_PER_SECOND == 0) {
             Collections.shuffle(callsOfASecond, order);
         }
-        if (started % CALLS_PER_PROGRESS_REQUEST == 0) {
-            stores.forEach(ResourceStore::requestProgressIfAwaited);
-        }
+        stores.forEach(ResourceStore::requestProgressIfAwaited);
     }
 
     private void grantEventLease() {

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 /** Reads, writes and watches one resource with the requests of the API server. Only the event loop calls this class. */
 final class ResourceStore {
     private static final int PAGE_KEYS = 500;
+    private static final long PROGRESS_REQUEST_PAUSE_NANOS = 100_000_000;
     /** The modRevision of a missing key. */
     private static final long ABSENT = 0;
     /** No key has this modRevision, because the first write of a cluster gets revision 2. */
@@ -38,6 +39,7 @@ final class ResourceStore {
 
     private int puts;
     private long awaitedRevision;
+    private long nextRequestNanos = System.nanoTime();
 
     ResourceStore(Resource resource, LeanConnections members, ValuePool values) {
         this.resource = resource;
@@ -153,7 +155,8 @@ final class ResourceStore {
     }
 
     void requestProgressIfAwaited() {
-        if (watchCheck.revision() < awaitedRevision) {
+        if (watchCheck.revision() < awaitedRevision && System.nanoTime() - nextRequestNanos >= 0) {
+            nextRequestNanos = System.nanoTime() + PROGRESS_REQUEST_PAUSE_NANOS;
             watch.requests()
                     .accept(WatchRequest.newBuilder()
                             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
