@@ -20,6 +20,11 @@ final class HistoricalScan implements KeyValueScan {
     private final Cursor current;
     private final Cursor landmarks;
     private final Runnable stillAllowed;
+    /** The key at each cursor, or null at its end. Each question to a cursor is a native call, so it is asked once. */
+    private byte @Nullable [] currentKey;
+
+    private byte @Nullable [] landmarkKey;
+    private long landmarkRevision;
     private long walked;
     private byte[] found = new byte[0];
 
@@ -38,6 +43,8 @@ final class HistoricalScan implements KeyValueScan {
             current.close(); // an open cursor would pin its tables forever
             throw e;
         }
+        currentKey = current.valid() ? current.key() : null;
+        readLandmark();
     }
 
     @Override
@@ -47,27 +54,16 @@ final class HistoricalScan implements KeyValueScan {
 
     /** Returns the next key that the scan would visit, which may be absent at its revision; null at the end. */
     byte @Nullable [] nextKey() {
-        return current.valid() || landmarks.valid() ? smallerKey() : null;
+        if (currentKey == null || landmarkKey == null) {
+            return currentKey == null ? landmarkKey : currentKey;
+        }
+        return Arrays.compareUnsigned(currentKey, landmarkKey) <= 0 ? currentKey : landmarkKey;
     }
 
     /** Like {@link #advance}, but also returns false once the scan has visited so many keys, present or not. */
     boolean advanceWithin(long maxVisited) {
-        while (walked < maxVisited && (current.valid() || landmarks.valid())) {
-            byte[] key = smallerKey();
-            byte[] newest = null;
-            if (current.valid() && Arrays.equals(current.key(), key)) {
-                newest = current.value();
-                current.next();
-            }
-            boolean marked = atLandmarkOf(key);
-            byte[] value = newest;
-            if (!revision.has(newest)) {
-                byte[] later = marked ? replacedAtLandmark(key, newest) : newest;
-                value = OldVersionLookup.walkBack(reader, key, later, revision.number());
-            }
-            if (marked) {
-                skipLandmarksOf(key);
-            }
+        for (byte[] key = nextKey(); key != null && walked < maxVisited; key = nextKey()) {
+            byte[] value = visit(key);
             if (++walked % KEYS_PER_CHECK == 0) {
                 stillAllowed.run();
             }
@@ -79,49 +75,44 @@ final class HistoricalScan implements KeyValueScan {
         return false;
     }
 
-    private byte[] smallerKey() {
-        if (!landmarks.valid()) {
-            return current.key();
+    /** Moves both cursors past the key. Returns its version at the revision, or null if it was absent. */
+    private byte @Nullable [] visit(byte[] key) {
+        byte[] version = null;
+        if (Arrays.equals(currentKey, key)) {
+            version = current.value();
+            current.next();
+            currentKey = current.valid() ? current.key() : null;
         }
-        byte[] landmarksKey = HistoryIndexKey.userKeyOf(landmarks.key());
-        if (!current.valid()) {
-            return landmarksKey;
+        if (!revision.has(version)) {
+            skipLandmarks(key, revision.number());
+            if (Arrays.equals(landmarkKey, key)) {
+                version = OldVersionLookup.replacedAt(reader, key, landmarkRevision);
+            }
+            version = OldVersionLookup.walkBack(reader, key, version, revision.number());
         }
-        byte[] currentKey = current.key();
-        return Arrays.compareUnsigned(currentKey, landmarksKey) <= 0 ? currentKey : landmarksKey;
+        skipLandmarks(key, Long.MAX_VALUE - 1);
+        return version;
     }
 
     /**
-     * Tries to advance the cursor by one row before it seeks: most keys have a single landmark, and a step is much
-     * cheaper.
+     * Skips the key's landmarks up to and including a revision. It tries one step before it seeks: most keys have a
+     * single landmark, and a step is much cheaper.
      */
-    private void skipLandmarksOf(byte[] key) {
-        if (atLandmarkOf(key)) {
+    private void skipLandmarks(byte[] key, long last) {
+        if (Arrays.equals(landmarkKey, key) && landmarkRevision <= last) {
             landmarks.next();
-            if (atLandmarkOf(key)) {
-                landmarks.seek(HistoryIndexKey.after(key));
-            }
+            readLandmark();
+        }
+        if (Arrays.equals(landmarkKey, key) && landmarkRevision <= last) {
+            landmarks.seek(HistoryIndexKey.of(key, last + 1));
+            readLandmark();
         }
     }
 
-    /**
-     * Returns the version from which to walk back through a key's history: the version that was replaced at the key's
-     * first landmark after the revision. Without such a landmark, returns the newest version.
-     */
-    private byte @Nullable [] replacedAtLandmark(byte[] key, byte @Nullable [] newest) {
-        if (HistoryIndexKey.revisionOf(landmarks.key()) <= revision.number()) {
-            landmarks.next(); // as in skipLandmarksOf
-            if (atLandmarkOf(key)) {
-                landmarks.seek(HistoryIndexKey.of(key, revision.number() + 1));
-            }
-        }
-        return atLandmarkOf(key)
-                ? OldVersionLookup.replacedAt(reader, key, HistoryIndexKey.revisionOf(landmarks.key()))
-                : newest;
-    }
-
-    private boolean atLandmarkOf(byte[] key) {
-        return landmarks.valid() && Arrays.equals(HistoryIndexKey.userKeyOf(landmarks.key()), key);
+    private void readLandmark() {
+        byte[] row = landmarks.valid() ? landmarks.key() : null;
+        landmarkKey = row == null ? null : HistoryIndexKey.userKeyOf(row);
+        landmarkRevision = row == null ? 0 : HistoryIndexKey.revisionOf(row);
     }
 
     @Override
