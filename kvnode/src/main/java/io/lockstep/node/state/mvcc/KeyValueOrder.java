@@ -1,6 +1,5 @@
 package io.lockstep.node.state.mvcc;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest.SortTarget;
 import java.util.Comparator;
 
@@ -8,8 +7,6 @@ import java.util.Comparator;
 final class KeyValueOrder implements Comparator<KeyValueOrder.Candidate> {
     /** A key-value pair and its position in key order. */
     record Candidate(long place, StoredKeyValue kv) {}
-
-    private static final Comparator<ByteString> UNSIGNED = ByteString.unsignedLexicographicalComparator();
 
     private final Comparator<Candidate> comparison;
 
@@ -19,7 +16,7 @@ final class KeyValueOrder implements Comparator<KeyValueOrder.Candidate> {
             case VERSION -> Comparator.comparingLong(c -> c.kv().version());
             case CREATE -> Comparator.comparingLong(c -> c.kv().createRevision());
             case MOD -> Comparator.comparingLong(c -> c.kv().modRevision());
-            case VALUE -> Comparator.comparing(c -> c.kv().value(), UNSIGNED);
+            case VALUE -> (a, b) -> a.kv().compareValueTo(b.kv());
         };
         this.comparison =
                 (descending ? byTarget.reversed() : byTarget).thenComparing(Comparator.comparingLong(Candidate::place));

@@ -183,6 +183,13 @@ public final class StoredKeyValue {
         return UnsafeByteOperations.unsafeWrap(kv.encoded, kv.valueStart, kv.valueEnd - kv.valueStart);
     }
 
+    /** Compares the values as unsigned bytes. Unlike the comparator of {@link ByteString}, it allocates nothing. */
+    int compareValueTo(StoredKeyValue other) {
+        StoredKeyValue a = withValue();
+        StoredKeyValue b = other.withValue();
+        return Arrays.compareUnsigned(a.encoded, a.valueStart, a.valueEnd, b.encoded, b.valueStart, b.valueEnd);
+    }
+
     byte[] row() {
         return row;
     }
