@@ -11,6 +11,7 @@ import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.lockstep.proto.site.SiteRecord;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -21,14 +22,13 @@ record LeaseTimeToLiveRead(LeaseTimeToLiveRequest request, LeaseClock leases)
         implements ReadExecutor.Body<LeaseTimeToLiveResponse> {
     @Override
     public LeaseTimeToLiveResponse read(ReadView view, ResponseHeader header) {
-        LeaseTimeToLiveResponse.Builder response = withoutKeys(view, header);
-        forEachKey(view, response::addKeys);
-        return response.build();
+        return Objects.requireNonNull(readWithin(view, header, Long.MAX_VALUE));
     }
 
     @Override
     public @Nullable LeaseTimeToLiveResponse readWithin(ReadView view, ResponseHeader header, long maxBytes) {
-        return forEachKey(view, key -> {}) > maxBytes ? null : read(view, header);
+        LeaseTimeToLiveResponse.Builder response = withoutKeys(view, header);
+        return forEachKey(view, maxBytes, response::addKeys) ? response.build() : null;
     }
 
     @Override
@@ -37,14 +37,15 @@ record LeaseTimeToLiveRead(LeaseTimeToLiveRequest request, LeaseClock leases)
             parts.accept(withoutKeys(view, header).build());
             forEachKey(
                     view,
+                    Long.MAX_VALUE,
                     key -> parts.accept(
                             LeaseTimeToLiveResponse.newBuilder().addKeys(key).build()));
         });
     }
 
-    /** Returns the memory that a list of the keys would take. */
-    private long forEachKey(ReadView view, Consumer<ByteString> visitor) {
-        return request.getKeys() ? view.leases(table -> table.forEachKey(request.getID(), visitor)) : 0;
+    /** Returns false if a list of the keys would take more than {@code maxBytes} of memory. */
+    private boolean forEachKey(ReadView view, long maxBytes, Consumer<ByteString> visitor) {
+        return !request.getKeys() || view.leases(table -> table.forEachKey(request.getID(), maxBytes, visitor));
     }
 
     private LeaseTimeToLiveResponse.Builder withoutKeys(ReadView view, ResponseHeader header) {

@@ -91,16 +91,16 @@ public final class LeaseReader {
      */
     public List<ByteString> keys(long id) {
         List<ByteString> found = new ArrayList<>();
-        forEachKey(id, found::add);
+        forEachKey(id, Long.MAX_VALUE, found::add);
         return found;
     }
 
     /**
      * Visits the keys that {@link #keys} returns, and fails like it.
      *
-     * @return the memory that a list of them would take
+     * @return false if it has stopped, because a list of them would take more than {@code maxBytes} of memory
      */
-    public long forEachKey(long id, Consumer<ByteString> visitor) {
+    public boolean forEachKey(long id, long maxBytes, Consumer<ByteString> visitor) {
         long bytes = 0;
         try (Cursor rows = reader.cursor(ColumnFamily.LEASE_KEY, LeaseRows.lease(id), LeaseRows.afterKeysOf(id))) {
             for (; rows.valid(); rows.next()) {
@@ -109,9 +109,12 @@ public final class LeaseReader {
                 if (bytes > MAX_LIST_BYTES) {
                     throw new KvException.Rejected(KvError.LEASE_LIST_TOO_LONG);
                 }
+                if (bytes > maxBytes) {
+                    return false;
+                }
                 visitor.accept(ByteString.copyFrom(key));
             }
         }
-        return bytes;
+        return true;
     }
 }
