@@ -13,11 +13,13 @@ import java.util.List;
  * chooses their ranges.
  *
  * <p>A page that ends at {@code a/b/1} continues at {@code a/b0}, the first key after the prefix {@code a/b/}. Each
- * page has twice as many keys as the previous page had children. So a flat list is read in long pages, a large subtree
- * costs one short page, and about two keys are read for each child.
+ * page has {@link #KEYS_PER_CHILD} keys for each child of the previous page. So plain keys and small folders are read
+ * in long pages, and a large subtree costs one short page.
  */
 public final class PrefixChildrenScan {
-    private static final int FIRST_PAGE = 16;
+    /** Reading this many keys costs less than the call that would skip them. */
+    private static final int KEYS_PER_CHILD = 64;
+
     private static final int LARGEST_PAGE = 4096;
 
     /** @param isPrefix whether the name ends with the separator, and so stands for all keys below it */
@@ -27,7 +29,7 @@ public final class PrefixChildrenScan {
     private final String separator;
     private final ByteString end;
     private ByteString from;
-    private int limit = FIRST_PAGE;
+    private int limit = KEYS_PER_CHILD;
     private boolean isComplete;
 
     /** @param separator one char per byte; not empty */
@@ -73,7 +75,7 @@ public final class PrefixChildrenScan {
                     ? KeyRange.prefix(last.name()).end()
                     : last.name().concat(PagedKeyReader.ZERO);
             isComplete = from.equals(end);
-            limit = Math.min(2 * found.size(), LARGEST_PAGE);
+            limit = Math.min(KEYS_PER_CHILD * found.size(), LARGEST_PAGE);
         }
         return found;
     }

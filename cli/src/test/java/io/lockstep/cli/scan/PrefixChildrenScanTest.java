@@ -46,7 +46,17 @@ final class PrefixChildrenScanTest {
         }
 
         assertThat(list("app/", "/")).hasSize(10).startsWith("app/0/", "app/1/");
-        assertThat(keysRead).isLessThan(40);
+        assertThat(keysRead).isLessThan(1_000);
+    }
+
+    @Test
+    void list_manySmallFolders_takesFewCalls() {
+        for (int i = 0; i < 20_000; i++) {
+            keys.add("app/" + i / 20 + "/" + i);
+        }
+
+        assertThat(list("app/", "/")).hasSize(1_000);
+        assertThat(calls).isLessThan(12);
     }
 
     @Test
@@ -64,7 +74,7 @@ final class PrefixChildrenScanTest {
         Random random = new Random(1);
         for (int round = 0; round < 500; round++) {
             keys.clear();
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 600; i++) {
                 keys.add(word(random, 1 + random.nextInt(6)));
             }
             String prefix = word(random, random.nextInt(2));
