@@ -116,7 +116,7 @@ final class ExportCommand extends ClientCommand {
         try (ProgressIndicator progress = ProgressIndicator.of(console(), "exporting")) {
             long done = 0;
             for (List<KeyValue> page = reader.next(); !page.isEmpty(); page = reader.next()) {
-                lines(client, page, reader.revision()).writeTo(export);
+                writePage(client, page, reader.revision(), export);
                 done += page.size();
                 progress.count(done, total, "keys");
             }
@@ -124,7 +124,9 @@ final class ExportCommand extends ClientCommand {
         export.finish();
     }
 
-    private OutputBuffer lines(KvClient client, List<KeyValue> page, long revision) {
+    /** Writes line by line. A buffer for the whole page would outlive young collections, and so grow the heap. */
+    private void writePage(KvClient client, List<KeyValue> page, long revision, OutputStream export)
+            throws IOException {
         Map<Long, LeaseTimeToLiveResponse> leases = LeaseLookup.of(
                 client,
                 page.stream()
@@ -137,12 +139,12 @@ final class ExportCommand extends ClientCommand {
         // may
         // expire at once. But an earlier revision is exported to bring its keys back, so the user must choose a TTL.
         long ttlIfEnded = read.revision > 0 ? 0 : 1;
-        OutputBuffer lines = console().buffer();
         for (KeyValue key : page) {
             LeaseTimeToLiveResponse lease = leases.get(key.getLease());
             long ttl = lease == null ? 0 : Math.max(ttlIfEnded, lease.getGrantedTTL());
-            new ExportedKey(key.getKey(), key.getValue(), key.getLease(), ttl).print(lines);
+            OutputBuffer line = console().buffer();
+            new ExportedKey(key.getKey(), key.getValue(), key.getLease(), ttl).print(line);
+            line.writeTo(export);
         }
-        return lines;
     }
 }
