@@ -89,6 +89,7 @@ final class CommandExecutor {
         this.leaseKeys = leaseTable.reader()::nextKey;
         this.deduplication = new DeduplicationTable(batch, dependencies.limits().deduplication());
         this.batch = batch;
+        writer.deleteInBulkFrom(dependencies.limits().deduplication().batchChangeBytes()); // ends a numbered batch
         useLevel(StateMetadataRows.levelInUse(batch));
     }
 
@@ -284,7 +285,8 @@ final class CommandExecutor {
                     .build();
         }
         PreviousValues answer = previousValues(command.getDeleteRange().getPrevKv());
-        return keys.deleteRange(command.getDeleteRange(), answer).build();
+        boolean isAlone = shares.table().shares().isEmpty(); // the deletion of a shared key also writes its row
+        return keys.deleteRange(command.getDeleteRange(), isAlone, answer).build();
     }
 
     Message txn(Command command) {

@@ -147,9 +147,11 @@ final class KeyCommands {
         return DeleteRangeResponse.newBuilder().setDeleted(deleted);
     }
 
-    DeleteRangeResponse.Builder deleteRange(DeleteRangeRequest delete, @Nullable PreviousValues answer) {
+    /** @param isAlone whether the command does nothing else */
+    DeleteRangeResponse.Builder deleteRange(
+            DeleteRangeRequest delete, boolean isAlone, @Nullable PreviousValues answer) {
         DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
-        long deleted = writer.delete(KeyRange.of(delete.getKey(), delete.getRangeEnd()), old -> {
+        long deleted = writer.delete(KeyRange.of(delete.getKey(), delete.getRangeEnd()), isAlone, old -> {
             if (old.lease() != 0) {
                 leases.detach(ByteString.copyFrom(old.key()), load(old));
             }

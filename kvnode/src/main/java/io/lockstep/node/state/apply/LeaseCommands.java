@@ -115,8 +115,9 @@ final class LeaseCommands {
 
     /** Deletes the lease and its keys. The keys are deleted in key order, in one revision. */
     private void end(long id) {
-        if (table.exceedsLimits(id)) {
-            writer.removeMany(keys -> operations.leaseEnded(table.detachMany(id, keys)));
+        boolean isBounded = !table.exceedsLimits(id);
+        if (!isBounded || writer.deletesInBulk(table.keyCount(id))) {
+            writer.removeMany(keys -> operations.leaseEnded(table.detachMany(id, keys)), isBounded);
         } else {
             List<ByteString> keys = table.reader().keys(id);
             keys.forEach(key -> writer.remove(key, writer.newest(key)));

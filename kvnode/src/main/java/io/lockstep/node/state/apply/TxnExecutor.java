@@ -82,8 +82,8 @@ final class TxnExecutor {
                 response.setResponsePut(
                         keys.checkedPut(op.getRequestPut(), answer).setHeader(revisionHeader()));
             case REQUEST_DELETE_RANGE ->
-                response.setResponseDeleteRange(
-                        keys.deleteRange(op.getRequestDeleteRange(), answer).setHeader(revisionHeader()));
+                response.setResponseDeleteRange(keys.deleteRange(op.getRequestDeleteRange(), false, answer)
+                        .setHeader(revisionHeader()));
             case REQUEST_TXN, REQUEST_NOT_SET -> throw new KvException.Rejected(KvError.KEY_NOT_FOUND);
         }
         return response;

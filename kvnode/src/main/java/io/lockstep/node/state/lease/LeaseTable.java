@@ -47,6 +47,12 @@ public final class LeaseTable {
         return batch.get(ColumnFamily.LEASE, LeaseRows.lease(id)) != null;
     }
 
+    /** Returns the number of keys that are attached to the lease. */
+    public int keyCount(long id) {
+        LeaseRecord record = LeaseRows.record(batch, id);
+        return record == null ? 0 : record.getKeys();
+    }
+
     /** Returns whether the lease exists and has no keys. */
     public boolean isWithoutKeys(long id) {
         LeaseRecord record = LeaseRows.record(batch, id);

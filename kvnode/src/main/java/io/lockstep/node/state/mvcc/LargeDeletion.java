@@ -23,8 +23,12 @@ import org.jspecify.annotations.Nullable;
  * revision that the state has not reached. {@link #removeUnfinished} removes them before the first read, and the
  * command is replayed from the log.
  *
- * <p>The keys of a lease form no range, so their tombstones go through SST files too ({@link #ofKeys}). These become
- * durable after the history and before the new revision. After a crash in between, the keys are put back from history.
+ * <p>The keys of a lease form no range, so their tombstones may go through SST files too ({@link #ofKeys}). These
+ * become durable after the history and before the new revision. After a crash in between, the keys are put back from
+ * history.
+ *
+ * <p>Ordinary deletions of many keys write their history in the same way, because that is faster than the batch
+ * ({@link MvccWriter#deleteInBulkFrom}).
  */
 public final class LargeDeletion {
     private static final int ROWS_A_STEP = 10_000;
@@ -92,20 +96,26 @@ public final class LargeDeletion {
         return new KeyRange(first, behind, false);
     }
 
-    /** Returns a consumer that deletes existing keys, which must come in ascending order. */
-    static Consumer<byte[]> ofKeys(ApplyBatch batch, long revision, ChangeStamp stamp) {
+    /**
+     * Returns a consumer that deletes existing keys, which must come in ascending order.
+     *
+     * @param isBounded whether the tombstones fit the batch. That saves a flush, and later scans can jump over them
+     */
+    static Consumer<byte[]> ofKeys(ApplyBatch batch, long revision, ChangeStamp stamp, boolean isBounded) {
         History history = new History(batch, revision, stamp);
-        SstIngestWriter tombstones = batch.newIngestWriter(ColumnFamily.CURRENT);
+        SstIngestWriter tombstones = isBounded ? null : batch.newIngestWriter(ColumnFamily.CURRENT);
         return key -> {
             history.add(key, Objects.requireNonNull(batch.get(ColumnFamily.CURRENT, key)));
-            if (!batch.deleteIfChanged(ColumnFamily.CURRENT, key)) {
+            if (tombstones == null) {
+                batch.delete(ColumnFamily.CURRENT, key);
+            } else if (!batch.deleteIfChanged(ColumnFamily.CURRENT, key)) {
                 tombstones.delete(key);
             }
         };
     }
 
     /** Writes the history of one revision's deletions. */
-    private static final class History {
+    static final class History {
         private final long revision;
         private final ChangeStamp stamp;
         private final SstIngestWriter changes;

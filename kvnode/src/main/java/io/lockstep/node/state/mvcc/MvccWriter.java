@@ -38,6 +38,9 @@ public final class MvccWriter {
     /** The size from which values are stored as {@link LargeValues}. */
     private int largeFromBytes = Integer.MAX_VALUE;
 
+    /** The number of keys from which a deletion is written in bulk. */
+    private long bulkFromKeys = Long.MAX_VALUE;
+
     public MvccWriter(ApplyBatch batch, RevisionBounds revisions, long maxCommandChangeBytes) {
         this.batch = batch;
         this.revisions = revisions;
@@ -55,6 +58,19 @@ public final class MvccWriter {
 
     void storeApartFrom(int valueBytes) {
         largeFromBytes = valueBytes;
+    }
+
+    /**
+     * Allows bulk deletions, which write their history to SST files instead of the batch. Such a command counts as
+     * larger than any limit. So that this decides no outcome, it must change at least {@code bytes} in any case.
+     */
+    public void deleteInBulkFrom(long bytes) {
+        bulkFromKeys = Math.ceilDiv(bytes, 3 * ApplyBatch.ROW_OVERHEAD_BYTES); // see deletionBytes
+    }
+
+    /** Whether so many keys are deleted in bulk. On a nearly full disk they are not, because that needs new files. */
+    public boolean deletesInBulk(long keys) {
+        return keys >= bulkFromKeys && batch.hasDiskSpaceFor(2 * maxCommandChangeBytes);
     }
 
     /** Sets the stamp of the following changes. Older releases can't read a state with known stamps. */
@@ -180,20 +196,44 @@ public final class MvccWriter {
      *     back the command
      */
     public long delete(KeyRange range, Consumer<StoredKeyValue> deleted) {
+        return delete(range, false, deleted);
+    }
+
+    /** @param isAlone whether the command does nothing else, so that many keys may be deleted in bulk */
+    public long delete(KeyRange range, boolean isAlone, Consumer<StoredKeyValue> deleted) {
         if (range.single()) {
             return deleteOne(UnsafeByteOperations.unsafeWrap(range.start()), deleted);
         }
-        int before = changes.commandSize();
-        KeyRange present = range.isEmpty() ? null : checkDeletion(range);
-        if (present != null) {
-            batch.forEachRow(ColumnFamily.CURRENT, present.start(), present.end(), (key, row) -> {
+        Present present = range.isEmpty() ? null : checkDeletion(range);
+        if (present == null) {
+            return 0;
+        }
+        if (isAlone && deletesInBulk(present.keys())) {
+            removeRange(present, deleted);
+        } else {
+            batch.forEachRow(ColumnFamily.CURRENT, present.first(), present.end(), (key, row) -> {
                 StoredKeyValue old = StoredKeyValue.onDemand(batch, row);
                 remove(UnsafeByteOperations.unsafeWrap(key), old);
                 deleted.accept(old);
                 return true;
             });
         }
-        return changes.commandSize() - before;
+        return present.keys();
+    }
+
+    /** The keys that a range has: the first one, the successor of the last one, and their number. */
+    private record Present(byte[] first, byte[] end, long keys) {}
+
+    private void removeRange(Present present, Consumer<StoredKeyValue> deleted) {
+        LargeDeletion.History history = new LargeDeletion.History(batch, nextRevision(), stamp);
+        removeInBulk(counted -> batch.forEachRow(ColumnFamily.CURRENT, present.first(), present.end(), (key, row) -> {
+            history.add(key, row);
+            batch.deleteIfChanged(ColumnFamily.CURRENT, key);
+            counted.accept(key);
+            deleted.accept(StoredKeyValue.onDemand(batch, row));
+            return true;
+        }));
+        batch.deleteRange(ColumnFamily.CURRENT, present.first(), present.end());
     }
 
     private long deleteOne(ByteString key, Consumer<StoredKeyValue> deleted) {
@@ -212,9 +252,10 @@ public final class MvccWriter {
      * it is the same in all releases: first the stored size of the whole range, and then for each key in turn, whether
      * it changes twice, and the size of the changes so far.
      *
-     * @return the range from the first key to the last, or null if there are none
+     * @return null if the range has no keys
      */
-    private @Nullable KeyRange checkDeletion(KeyRange range) {
+    private @Nullable Present checkDeletion(KeyRange range) {
+        long keys = 0;
         long storedBytes = 0;
         long changedBytes = batch.commandBytes();
         boolean changesTwice = false;
@@ -225,7 +266,7 @@ public final class MvccWriter {
             }
             byte[] first = rows.key();
             byte[] key = first;
-            for (; rows.valid(); rows.next()) {
+            for (; rows.valid(); rows.next(), keys++) {
                 key = rows.key();
                 int rowBytes = rows.copyValue(head);
                 int pairBytes = LargeValues.isStub(head) ? LargeValues.sizeIn(head) : rowBytes;
@@ -237,7 +278,7 @@ public final class MvccWriter {
             if (changesTwice) {
                 throw new KvException.Rejected(KvError.DUPLICATE_KEY);
             }
-            return new KeyRange(first, RowReader.successor(key), false);
+            return new Present(first, RowReader.successor(key), keys);
         }
     }
 
@@ -286,13 +327,18 @@ public final class MvccWriter {
      * other key and must not be rejected, and the batch must be written before the next one.
      *
      * @param keys passes at least one key to its argument; all exist, and come in ascending order
+     * @param isBounded whether the keys are within the limits of one command, so that their tombstones fit the batch
      */
-    public void removeMany(Consumer<Consumer<byte[]>> keys) {
+    public void removeMany(Consumer<Consumer<byte[]>> keys, boolean isBounded) {
+        Consumer<byte[]> deletion = LargeDeletion.ofKeys(batch, nextRevision(), stamp, isBounded);
+        removeInBulk(counted -> keys.accept(deletion.andThen(counted)));
+    }
+
+    /** @param deletion deletes keys, and passes each to its argument */
+    private void removeInBulk(Consumer<Consumer<byte[]>> deletion) {
         // Count the batch's earlier changes now. Watchers then read them from history, together with this revision.
         endBatch();
-        Consumer<byte[]> deletion = LargeDeletion.ofKeys(batch, nextRevision(), stamp);
-        countsAfterDeletion =
-                counts.withoutEach(counted -> keys.accept(deletion.andThen(counted)), nextRevision(), batch);
+        countsAfterDeletion = counts.withoutEach(deletion, nextRevision(), batch);
         commandDeletedRange = true;
     }
 

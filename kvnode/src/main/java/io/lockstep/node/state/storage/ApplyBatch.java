@@ -1,5 +1,6 @@
 package io.lockstep.node.state.storage;
 
+import io.lockstep.proto.file.FreeSpace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -73,6 +74,11 @@ public final class ApplyBatch implements RowReader {
     /** Whether the batch has outgrown its memory. Callers must then keep nothing on the heap for each change. */
     public boolean isSpilled() {
         return spilled != null;
+    }
+
+    /** Whether the disk has space for so many bytes of new files, and for the flush that ingesting them may cause. */
+    public boolean hasDiskSpaceFor(long bytes) {
+        return FreeSpace.fits(database.directory(), database.memtableBytes() + bytes);
     }
 
     /** Returns an empty journal, which the caller must close. */

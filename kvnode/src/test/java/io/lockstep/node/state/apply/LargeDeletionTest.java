@@ -16,6 +16,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.state.mvcc.ChangeChunk;
 import io.lockstep.node.state.mvcc.ChangeHistory;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.writer.DeduplicationLimits;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.DeletionBounds;
 import io.lockstep.proto.log.NumberedBatch;
@@ -33,6 +34,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A deletion that takes its old versions past the memory leaves what any other deletion leaves. */
 class LargeDeletionTest {
@@ -276,6 +279,15 @@ class LargeDeletionTest {
 
     /** Returns a state whose leases exceed its limits if {@code limitBytes} is small, as leases from etcd may. */
     private StateHarness withLeases(String name, long limitBytes) {
+        return withLeases(name, limitBytes, DeduplicationLimits.DEFAULT);
+    }
+
+    /** Returns a state that deletes 53 keys or more in bulk. */
+    private StateHarness inBulk() {
+        return withLeases("bulk", 64 << 20, new DeduplicationLimits(100, 10_000, 10_000));
+    }
+
+    private StateHarness withLeases(String name, long limitBytes, DeduplicationLimits deduplication) {
         try (StateHarness node = new StateHarness(temp.resolve(name))) {
             for (int id = 1; id <= LEASES; id++) {
                 node.run(lease(id));
@@ -291,12 +303,78 @@ class LargeDeletionTest {
                         new StateLimits.Batch(1 << 20, 1000, limitBytes),
                         usual.flush(),
                         usual.memory(),
-                        usual.maintenance()));
+                        usual.maintenance(),
+                        deduplication));
     }
 
     private static List<Command.Builder> revokeAmongWrites() {
+        return amongWrites(revoke(1));
+    }
+
+    private static List<Command.Builder> amongWrites(Command.Builder deletion) {
         return List.of(
-                leased("k150x", "new", 1), delete("k151x", "k151y"), put("m", "1"), revoke(1), put("k150x", "again"));
+                leased("k150x", "new", 1), delete("k151x", "k151y"), put("m", "1"), deletion, put("k150x", "again"));
+    }
+
+    static List<Command> deletionsOfManyKeys() {
+        return List.of(revoke(1).build(), delete("k100", "k250").build());
+    }
+
+    @ParameterizedTest
+    @MethodSource("deletionsOfManyKeys")
+    void deletionOfManyKeys_keepsNoChangesInMemory_andLeavesWhatADeletionKeyByKeyLeaves(Command deletion) {
+        try (StateHarness bulk = inBulk();
+                StateHarness usual = withLeases("usual", 64 << 20)) {
+            for (StateHarness node : List.of(bulk, usual)) {
+                node.applyEntry(node.state.appliedIndex() + 1, node.entry(amongWrites(deletion.toBuilder())));
+                node.state.endOfBatch();
+            }
+
+            assertThat(bulk.changes).extracting(batch -> batch.changes().size()).containsExactly(0, 1);
+            assertThat(bulk.results.get(3).response())
+                    .isEqualTo(usual.results.get(3).response());
+            assertThat(seen(bulk)).isEqualTo(seen(usual));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("deletionsOfManyKeys")
+    void deletionOfManyKeys_crashBeforeTheNextFlush_isUndoneAndReplayed(Command deletion) throws Exception {
+        try (StateHarness node = inBulk()) {
+            List<String> before = seen(node);
+            ByteBuffer entry = node.entry(amongWrites(deletion.toBuilder()));
+            long index = node.state.appliedIndex() + 1;
+            node.applyEntry(index, entry.duplicate());
+            node.state.endOfBatch();
+
+            try (StateHarness revived =
+                    new StateHarness(StateHarness.copyOf(node.directory, temp.resolve("copy")), node.limits)) {
+                assertThat(seen(revived)).isEqualTo(before);
+                revived.applyEntry(index, entry.duplicate());
+                revived.state.endOfBatch();
+                assertThat(seen(revived)).isEqualTo(seen(node));
+            }
+        }
+    }
+
+    @Test
+    void deletionInANumberedBatch_isInBulkOnlyIfItEndsTheBatchAnyway() {
+        try (StateHarness node = inBulk()) {
+            List<Integer> executed = new ArrayList<>();
+            // The first deletion is too small to end its batch. The other two end it, key by key and in bulk.
+            for (Command.Builder deletion :
+                    List.of(delete("k000", "k020"), delete("k020", "k072"), delete("k072", "l"))) {
+                NumberedBatch.Builder batch =
+                        NumberedBatch.newBuilder().setWriter("w").setSequence(executed.size() + 1);
+                batch.addWritesBuilder().setCommand(deletion);
+                batch.addWritesBuilder().setCommand(put("m", "1"));
+                CommandResult result = node.run(3, Command.newBuilder().setBatch(batch));
+                executed.add(((BatchResponse) result.response()).getResultsCount());
+            }
+
+            assertThat(executed).containsExactly(2, 1, 1);
+            assertThat(node.changes).extracting(AppliedChanges::areOnDisk).containsExactly(false, false, true);
+        }
     }
 
     @Test

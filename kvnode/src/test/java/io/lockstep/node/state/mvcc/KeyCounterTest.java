@@ -67,8 +67,10 @@ class KeyCounterTest {
         if (way == 0) {
             writer.deleteLarge(range(from, to), new LargeDeletion.Bounds(Long.MAX_VALUE, Long.MAX_VALUE), _ -> {});
         } else if (way == 1 && !deleted.isEmpty()) {
-            writer.removeMany(keys ->
-                    deleted.stream().forEach(i -> keys.accept(key(from + i).toByteArray())));
+            writer.removeMany(
+                    keys -> deleted.stream()
+                            .forEach(i -> keys.accept(key(from + i).toByteArray())),
+                    from % 2 == 0);
         } else {
             writer.delete(range(from, to), _ -> {});
         }

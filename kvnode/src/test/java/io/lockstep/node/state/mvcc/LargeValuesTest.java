@@ -98,7 +98,7 @@ class LargeValuesTest {
         } else if (choice == 14) {
             writer.deleteLarge(KeyRange.of(key, key(KEYS)), new LargeDeletion.Bounds(100, 10_000), leased -> {});
         } else if (choice == 15 && writer.newest(key) != null) {
-            writer.removeMany(keys -> keys.accept(key.toByteArray()));
+            writer.removeMany(keys -> keys.accept(key.toByteArray()), false);
         } else if (choice == 16) {
             copy(store, key, random);
         } else if (writer.revisions().current() > Math.max(0, writer.revisions().compact())) {
