@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * <p><b>Further back</b>, a participant should not wake at every release. It watches only the key that is
  * {@code permits} places ahead, whose owner is waiting too. When that owner gets its permit, it rewrites its key, which
  * wakes the participant. So about as many participants wait near the front as there are permits, and all permits can be
- * released at once.
+ * released at once. With one permit, the participant already watches the key directly ahead, and needs no such write.
  */
 record SemaphoreRule(WaiterKeyLayout layout, int permits) implements AcquireRule {
     /** Returns the number of permits, as the value of each key. */
@@ -64,7 +64,7 @@ record SemaphoreRule(WaiterKeyLayout layout, int permits) implements AcquireRule
     @Override
     public List<Op> opsOnAcquire(ByteString key) {
         PutOptions unchanged = PutOptions.DEFAULT.keepValue().keepLease();
-        return List.of(Op.put(key, ByteString.EMPTY, unchanged));
+        return permits == 1 ? List.of() : List.of(Op.put(key, ByteString.EMPTY, unchanged));
     }
 
     @Override
