@@ -31,7 +31,13 @@ final class KeyChangeWait {
         if (ended) {
             over.complete(null);
         } else {
-            OneShotWatch.await(caller, request, matters, over, () -> over.complete(null), refused);
+            OneShotWatch.await(
+                    caller,
+                    request,
+                    events -> events.stream().anyMatch(matters),
+                    over,
+                    () -> over.complete(null),
+                    refused);
         }
         over.thenRun(awake);
     }

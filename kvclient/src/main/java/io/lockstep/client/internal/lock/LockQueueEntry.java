@@ -57,6 +57,9 @@ public final class LockQueueEntry {
     /** Whether somebody other than this client has removed the key. Written on the event loop, read by any thread. */
     private volatile boolean deleted;
 
+    /** Whether the holder's own transaction has removed the key. Written on the event loop, read by any thread. */
+    private volatile boolean deletedByOwner;
+
     /**
      * The revision that created the key, or 0 if unknown. Written on the event loop and read by any thread, as are the
      * next three fields.
@@ -204,6 +207,11 @@ public final class LockQueueEntry {
         }
     }
 
+    /** Records that a transaction of the holder has deleted the key, so that {@link #leave} needs no call. */
+    public void noteDeletedByOwner() {
+        deletedByOwner = !left;
+    }
+
     /**
      * Releases the entry. The future completes when the key is deleted, or at once if another entry still needs the
      * key.
@@ -328,6 +336,10 @@ public final class LockQueueEntry {
      */
     private CompletableFuture<Void> delete(boolean ownsNewerKey) {
         mayComeBack |= steps.mayStillArrive();
+        if (deletedByOwner && !mayComeBack) {
+            deletedByOwner = false; // a restore may bring the key back
+            return CompletableFuture.completedFuture(null);
+        }
         List<Op> farewell = new ArrayList<>(rule.opsOnRelease(key()));
         farewell.add(Op.delete(key()));
         if (mayComeBack && own.tombstone() != null) {

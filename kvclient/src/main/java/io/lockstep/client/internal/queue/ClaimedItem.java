@@ -31,14 +31,16 @@ public final class ClaimedItem {
     private volatile @Nullable String unfinished;
     private volatile boolean released;
 
-    private ClaimedItem(ItemClaim itemClaim, TxnResponse answer) {
+    private ClaimedItem(ItemClaim itemClaim, ByteString value, long attempt, ByteString failure) {
         this.itemClaim = itemClaim;
-        this.value = SingleKeyResults.key(answer, 0).getValue();
-        this.attempt = (int) Math.min(
-                SingleKeyResults.key(answer, 1).getVersion()
-                        - SingleKeyResults.key(answer, 2).getVersion(),
-                Integer.MAX_VALUE);
-        this.failure = SingleKeyResults.key(answer, 3).getValue();
+        this.value = value;
+        this.attempt = (int) Math.min(attempt, Integer.MAX_VALUE);
+        this.failure = failure;
+    }
+
+    /** Returns an item that nobody has claimed before. */
+    static ClaimedItem ofNew(ItemClaim itemClaim, ByteString value) {
+        return new ClaimedItem(itemClaim, value, 1, ByteString.EMPTY);
     }
 
     /** Returns the read whose answer {@link #of} needs. */
@@ -54,8 +56,15 @@ public final class ClaimedItem {
 
     /** Returns the item in the answer, or empty if the claim or the item is gone. */
     static Optional<ClaimedItem> of(ItemClaim itemClaim, TxnResponse answer) {
-        boolean there = answer.getSucceeded() && SingleKeyResults.key(answer, 0).getModRevision() != 0;
-        return there ? Optional.of(new ClaimedItem(itemClaim, answer)) : Optional.empty();
+        if (!answer.getSucceeded() || SingleKeyResults.key(answer, 0).getModRevision() == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(new ClaimedItem(
+                itemClaim,
+                SingleKeyResults.key(answer, 0).getValue(),
+                SingleKeyResults.key(answer, 1).getVersion()
+                        - SingleKeyResults.key(answer, 2).getVersion(),
+                SingleKeyResults.key(answer, 3).getValue()));
     }
 
     static ByteString encode(WorkQueue.Failure failure) {

@@ -3,11 +3,8 @@ package io.lockstep.client.internal.queue;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.api.TxnResponse;
-import io.lockstep.api.WatchCreateRequest;
-import io.lockstep.api.mvcc.Event;
-import io.lockstep.client.Compare;
+import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.Op;
-import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.DurationClamp;
 import io.lockstep.client.internal.call.IdempotentTxnRetrier;
@@ -24,16 +21,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One call that takes an item from a queue. It reads which items are free, and then claims the first of them that is
- * still free when its transaction is applied. So concurrent consumers get different items without retrying.
+ * still free when its transaction is applied. So up to {@link #CANDIDATES} concurrent consumers get different items
+ * without retrying. The {@link ClaimLimiter} keeps the consumers of one handle within that number.
  *
  * <p>If no item is free, consumers wait at a semaphore with one permit. Only the holder of the permit watches the
- * queue, so a new item wakes only one consumer.
+ * queue, so a new item wakes only one consumer. A consumer that has lost all its candidates to others waits there too.
+ * So surplus consumers make no calls, and return one at a time.
  */
 public final class DequeueCall {
     /**
@@ -45,6 +48,8 @@ public final class DequeueCall {
     /** How long a request that was sent before the timeout may run past it, unless the client's timeout is longer. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Source source;
     private final ExactlyOnceCaller once;
     private final RpcCaller caller;
@@ -54,6 +59,9 @@ public final class DequeueCall {
     private final IdempotentTxnRetrier reads;
     private final PendingOperation<Optional<ClaimedItem>> operation;
     private final CompletableFuture<Optional<ClaimedItem>> result;
+
+    /** The number of claims that have failed since the last search that found no free item. Used on the event loop. */
+    private final AtomicInteger conflicts = new AtomicInteger();
 
     /** This consumer's permit of the semaphore, or null until it has the permit. Used on the event loop. */
     private volatile @Nullable LockQueueEntry first;
@@ -76,9 +84,10 @@ public final class DequeueCall {
      * @param cursor the id of the first free item at the last search. It is only a hint, shared by callers and the
      *     event loop
      */
-    public record Source(ExactlyOnceCaller once, QueueKeyLayout keys, AtomicReference<ByteString> cursor) {
+    public record Source(
+            ExactlyOnceCaller once, QueueKeyLayout keys, AtomicReference<ByteString> cursor, ClaimLimiter limiter) {
         public Source(ExactlyOnceCaller once, QueueKeyLayout keys) {
-            this(once, keys, new AtomicReference<>(ByteString.EMPTY));
+            this(once, keys, new AtomicReference<>(ByteString.EMPTY), new ClaimLimiter());
         }
     }
 
@@ -90,8 +99,16 @@ public final class DequeueCall {
             Source source, KeptAliveLease lease, Duration timeout) {
         DequeueCall dequeueCall = new DequeueCall(source, lease, timeout);
         dequeueCall.failIfUnanswered();
-        dequeueCall.look();
+        if (source.limiter().enter(dequeueCall)) {
+            dequeueCall.look();
+        }
+        dequeueCall.result.whenComplete((item, failure) -> dequeueCall.admitNext());
         return dequeueCall.result;
+    }
+
+    private void admitNext() {
+        // Use a new task. If the lease has ended, each consumer leaves at once, and the stack would overflow.
+        source.limiter().leave(this).ifPresent(next -> caller.balancer().schedule(0, next::look));
     }
 
     private long leftNanos() {
@@ -103,7 +120,7 @@ public final class DequeueCall {
     }
 
     private void look() {
-        look(new FreeItemSearch(keys, Objects.requireNonNull(source.cursor().get()), CANDIDATES));
+        look(new FreeItemSearch(keys, Objects.requireNonNull(source.cursor().get())));
     }
 
     private void look(FreeItemSearch search) {
@@ -127,46 +144,49 @@ public final class DequeueCall {
         source.cursor().set(search.cursor(answer));
         List<ByteString> free = search.free(answer);
         if (!free.isEmpty()) {
-            claim(free);
+            claim(txns -> txns.firstFree(free), this::fetch);
+            return;
+        }
+        conflicts.set(0);
+        if (leftNanos() <= 0) {
+            result.complete(Optional.empty());
         } else if (first == null) {
             queueUp();
         } else {
-            await(answer.getHeader().getRevision() + 1);
+            await(first, answer.getHeader().getRevision() + 1);
         }
     }
 
-    private void claim(List<ByteString> free) {
-        once.run(
-                        keys.idempotencyKeys(),
-                        idempotencyKey ->
-                                Txn.when(idempotencyKey.isUnchanged()).then(Op.txn(claim(free, idempotencyKey))),
-                        this::isWanted)
-                .whenComplete((outcome, failure) -> {
-                    if (outcome == null) {
-                        result.completeExceptionally(failure);
-                    } else if (outcome.note().isEmpty()) {
-                        look(); // other consumers have taken all candidates
-                    } else {
-                        fetch(new ItemClaim(caller, keys, lease, outcome.note(), outcome.revision()));
-                    }
-                });
+    /** @param won continues if the transaction has claimed an item */
+    private void claim(Function<ClaimTxns, Txn> txn, Consumer<ItemClaim> won) {
+        long startNanos = System.nanoTime();
+        Function<IdempotencyKey, Txn> form = idempotencyKey -> Txn.when(idempotencyKey.isUnchanged())
+                .then(Op.txn(txn.apply(new ClaimTxns(keys, lease.id(), idempotencyKey))));
+        once.run(keys.idempotencyKeys(), form, this::isWanted).whenComplete((outcome, failure) -> {
+            admitNext();
+            if (outcome == null) {
+                result.completeExceptionally(failure);
+            } else if (outcome.note().isEmpty()) {
+                lost(System.nanoTime() - startNanos);
+            } else {
+                won.accept(new ItemClaim(caller, keys, lease, outcome.note(), outcome.revision()));
+            }
+        });
     }
 
-    /**
-     * Returns a transaction that claims the first candidate that exists and is free, and writes that item's id into the
-     * idempotency key.
-     */
-    private Txn claim(List<ByteString> free, IdempotencyKey idempotencyKey) {
-        if (free.isEmpty()) {
-            return Txn.of(idempotencyKey.change(ByteString.EMPTY));
+    /** Continues after other consumers have taken all candidates. */
+    private void lost(long claimNanos) {
+        int losses = conflicts.incrementAndGet();
+        if (first != null) {
+            look();
+        } else if (leftNanos() > 0) {
+            queueUp();
+        } else {
+            // There is no time to wait for the permit, but the call must not end while an item may be free.
+            // The pause is random, and grows fourfold with each loss.
+            long longest = Math.min(claimNanos << Math.min(2 * losses, 16), LONGEST_PAUSE_NANOS);
+            operation.after(ThreadLocalRandom.current().nextLong(longest + 1), this::look);
         }
-        ByteString id = free.get(0);
-        return Txn.when(Compare.exists(keys.item(id)), Compare.missing(keys.claim(id)))
-                .then(
-                        Op.put(keys.claim(id), ByteString.EMPTY, PutOptions.DEFAULT.lease(lease.id())),
-                        Op.put(keys.about(id, QueueKeyLayout.About.CLAIMS), ByteString.EMPTY),
-                        idempotencyKey.change(id))
-                .otherwise(Op.txn(claim(free.subList(1, free.size()), idempotencyKey)));
     }
 
     private void fetch(ItemClaim itemClaim) {
@@ -180,20 +200,22 @@ public final class DequeueCall {
             if (claimed.isEmpty()) {
                 // The claim is gone: the lease has ended, or somebody has deleted the claim or the item.
                 itemClaim.release().whenComplete((released, over) -> look());
-            } else if (!result.complete(claimed)) {
-                itemClaim.refund();
+            } else {
+                deliver(claimed.get());
             }
         });
     }
 
-    private void queueUp() {
-        long left = leftNanos();
-        if (left <= 0) {
-            result.complete(Optional.empty());
-            return;
+    private void deliver(ClaimedItem item) {
+        if (!result.complete(Optional.of(item))) {
+            item.itemClaim().refund();
         }
-        CompletableFuture<LockQueueEntry> entry =
-                AcquireRequest.permit(keys.takers(), 1, lease).enter(caller, Duration.ofNanos(left));
+    }
+
+    private void queueUp() {
+        admitNext();
+        CompletableFuture<LockQueueEntry> entry = AcquireRequest.permit(keys.takers(), 1, lease)
+                .enter(caller, Duration.ofNanos(Math.max(0, leftNanos())));
         result.whenComplete((item, failure) -> entry.cancel(false));
         entry.whenComplete((lock, failure) -> {
             if (lock != null) {
@@ -201,14 +223,22 @@ public final class DequeueCall {
                 result.whenComplete((item, over) -> {
                     lock.leave();
                 });
-                operation.after(leftNanos(), () -> result.complete(Optional.empty()));
+                operation.after(leftNanos(), this::endUnlessItemsAreFree);
                 look();
             } else if (leftNanos() <= 0) {
-                result.complete(Optional.empty());
+                endUnlessItemsAreFree();
+                look();
             } else {
                 result.completeExceptionally(failure);
             }
         });
+    }
+
+    /** Handles the timeout. A consumer that has lost a claim continues, since its last search has found free items. */
+    private void endUnlessItemsAreFree() {
+        if (conflicts.get() == 0) {
+            result.complete(Optional.empty());
+        }
     }
 
     private void failIfUnanswered() {
@@ -217,27 +247,23 @@ public final class DequeueCall {
         operation.after(leftNanos() + graceNanos, () -> operation.fail(Status.Code.DEADLINE_EXCEEDED, why));
     }
 
-    private void await(long fromRevision) {
-        WatchCreateRequest request = WatchCreateRequest.newBuilder()
-                .setKey(keys.watched().key())
-                .setRangeEnd(keys.watched().end())
-                .setStartRevision(fromRevision)
-                .build();
+    private void await(LockQueueEntry permit, long fromRevision) {
+        FreeItemWatch watch = new FreeItemWatch(keys, permit.key());
         OneShotWatch.await(
                 caller,
-                request,
-                this::matters,
+                watch.request(fromRevision),
+                watch::endsWait,
                 result,
-                () -> look(),
+                () -> watch.newItem()
+                        .filter(item -> lease.isAlive())
+                        .ifPresentOrElse(item -> claimNew(item, permit), this::look),
                 reason -> operation.fail(Status.Code.FAILED_PRECONDITION, reason));
     }
 
-    /** Whether the event is a new item, a released item, or the loss of this consumer's permit. */
-    private boolean matters(Event event) {
-        ByteString key = event.getKv().getKey();
-        if (event.getType() == Event.EventType.PUT) {
-            return key.startsWith(keys.items());
-        }
-        return key.startsWith(keys.claims()) || (first != null && key.equals(first.key()));
+    private void claimNew(KeyValue item, LockQueueEntry permit) {
+        claim(txns -> txns.newItem(item, permit.key()), itemClaim -> {
+            permit.noteDeletedByOwner();
+            deliver(ClaimedItem.ofNew(itemClaim, item.getValue()));
+        });
     }
 }

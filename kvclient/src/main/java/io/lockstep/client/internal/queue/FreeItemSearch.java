@@ -24,6 +24,13 @@ import java.util.Set;
  * @param limit how many items to read
  */
 record FreeItemSearch(QueueKeyLayout keys, ByteString from, long limit) {
+    /** More than the candidates, because concurrent consumers have claimed some items since the cursor was set. */
+    private static final int PAGE_ITEMS = 3 * DequeueCall.CANDIDATES;
+
+    FreeItemSearch(QueueKeyLayout keys, ByteString from) {
+        this(keys, from, PAGE_ITEMS);
+    }
+
     Txn readTxn() {
         GetOptions names = GetOptions.DEFAULT.keysOnly();
         GetOptions count = GetOptions.DEFAULT.countOnly();
@@ -45,12 +52,10 @@ record FreeItemSearch(QueueKeyLayout keys, ByteString from, long limit) {
     Optional<FreeItemSearch> next(TxnResponse answer) {
         long claimsAfter = read(answer, 0).getCount();
         if (!from.isEmpty() && read(answer, 2).getCount() != read(answer, 3).getCount()) {
-            return Optional.of(new FreeItemSearch(keys, ByteString.EMPTY, DequeueCall.CANDIDATES));
+            return Optional.of(new FreeItemSearch(keys, ByteString.EMPTY));
         }
         boolean tooFew = read(answer, 1).getMore() && free(answer).isEmpty();
-        return tooFew
-                ? Optional.of(new FreeItemSearch(keys, from, claimsAfter + DequeueCall.CANDIDATES))
-                : Optional.empty();
+        return tooFew ? Optional.of(new FreeItemSearch(keys, from, claimsAfter + PAGE_ITEMS)) : Optional.empty();
     }
 
     List<ByteString> free(TxnResponse answer) {

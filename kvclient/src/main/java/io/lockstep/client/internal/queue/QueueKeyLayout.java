@@ -1,6 +1,7 @@
 package io.lockstep.client.internal.queue;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
@@ -81,6 +82,10 @@ public record QueueKeyLayout(ByteString start) {
 
     public ByteString item(ByteString id) {
         return items().concat(id);
+    }
+
+    ByteString id(KeyValue item) {
+        return item.getKey().substring(items().size());
     }
 
     /**

@@ -5,17 +5,18 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.client.WatchListener;
 import io.lockstep.client.internal.call.RpcCaller;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Waits for one relevant change of the watched keys, and calls back once. */
 public final class OneShotWatch implements WatchListener {
-    private final Predicate<Event> matters;
+    private final Predicate<List<Event>> matters;
     private final Consumer<String> refused;
     private final CompletableFuture<Void> changed = new CompletableFuture<>();
 
-    private OneShotWatch(Predicate<Event> matters, Consumer<String> refused) {
+    private OneShotWatch(Predicate<List<Event>> matters, Consumer<String> refused) {
         this.matters = matters;
         this.refused = refused;
     }
@@ -23,6 +24,7 @@ public final class OneShotWatch implements WatchListener {
     /**
      * Watches until an event is relevant, or until the wait is over.
      *
+     * @param matters gets the events of each response, until it returns true
      * @param over ends the watch when it completes
      * @param look is called after a relevant change, or when a change may have been missed, unless the wait is over
      * @param refused gets the server's reason if the server refuses the watch
@@ -30,7 +32,7 @@ public final class OneShotWatch implements WatchListener {
     public static void await(
             RpcCaller caller,
             WatchCreateRequest request,
-            Predicate<Event> matters,
+            Predicate<List<Event>> matters,
             CompletableFuture<?> over,
             Runnable look,
             Consumer<String> refused) {
@@ -53,7 +55,7 @@ public final class OneShotWatch implements WatchListener {
 
     @Override
     public void onAnswer(WatchResponse answer) {
-        if (answer.getEventsList().stream().anyMatch(matters)) {
+        if (!changed.isDone() && matters.test(answer.getEventsList())) {
             changed.complete(null);
         }
     }
