@@ -55,8 +55,9 @@ public final class KvClientBuilder {
      * Sets the members' client addresses: {@code host:port}, {@code http://...} or {@code https://...}. One string may
      * hold several, separated by commas. Duplicates are ignored. {@code host:port} means TLS if {@link #tls} is set.
      *
-     * <p>Writes and linearizable reads use the first endpoint until it fails, then the next. Reads that a member may
-     * answer by itself (stale, bounded, at least a revision, or in a session) go to the nearest endpoint.
+     * <p>Writes and linearizable reads use the first endpoint until it fails, then the next. A client that writes often
+     * sends its writes to the leader instead, if that is among the endpoints. Reads that a member may answer by itself
+     * (stale, bounded, at least a revision, or in a session) go to the nearest endpoint.
      */
     public KvClientBuilder endpoints(String... endpoints) {
         requireNonNull(endpoints, "endpoints");

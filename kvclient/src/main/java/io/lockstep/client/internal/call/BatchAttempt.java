@@ -143,6 +143,7 @@ final class BatchAttempt<Q, A> implements CallAttempt.Owner<Q, A> {
     public void answered(EndpointChannel channel, A answer) {
         balancer().answered(channel, answer);
         if (answer instanceof BatchResponse results) {
+            balancer().written(results);
             writer.answered(results.getNext(), results);
         } else {
             writer.answered((TicketResponse) answer, BatchResponse.getDefaultInstance());

@@ -2,6 +2,7 @@ package io.lockstep.client.internal.call;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.CallLimits;
 import io.lockstep.client.Endpoint;
 import java.util.List;
@@ -21,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Holds the endpoints of a client and chooses one for each attempt. It also holds the calls that wait between two
  * attempts. Thread safe.
  *
- * <p>Writes and linearizable reads stay with one endpoint until it fails, and then all move to the next. They need the
- * leader and a quorum whichever member receives them, so another endpoint would hardly be faster than one that is known
- * to work. Reads that a member may answer by itself go to the endpoint with the lowest {@link EndpointLatency}. Probes
- * measure the latencies, so that no call is wasted on an endpoint that may be dead or far away.
+ * <p>Calls stay with one endpoint until it fails, and then all move to the next. There are two exceptions. Writes of keys
+ * go to the leader while the {@link LeaderTracker} knows it. Reads that a member may answer by itself go to the endpoint
+ * with the lowest {@link EndpointLatency}. Probes find both, so that no call is wasted on an endpoint that may be dead or
+ * far away.
  */
 public final class EndpointBalancer {
     /**
@@ -66,6 +67,7 @@ public final class EndpointBalancer {
     private volatile @Nullable EndpointChannel nearest;
 
     private final StandbyEndpointTracker standbys;
+    private final LeaderTracker leaderTracker;
     private final DetachedSiteGuard detachedSites;
     private final SiteHistoryLookup histories = new SiteHistoryLookup(this);
     private final @Nullable SilentMemberDetector silenceDetector;
@@ -85,6 +87,7 @@ public final class EndpointBalancer {
             channels.forEach(channel -> channel.intercept(detachedSites.at(channel.endpoint())));
         }
         this.standbys = new StandbyEndpointTracker(this.channels);
+        this.leaderTracker = new LeaderTracker(this.channels);
         this.policy = policy;
         this.channelFactory = channelFactory;
         this.eventLoop = eventLoop;
@@ -136,6 +139,7 @@ public final class EndpointBalancer {
 
     /** Sends further calls to a member that answers, unless that one belongs to a standby. */
     void leave(EndpointChannel silent, EndpointChannel answering) {
+        leaderTracker.forget();
         long now = System.nanoTime();
         if (!silent.latency().isAvoided(now)) {
             silent.latency().failed(now);
@@ -165,6 +169,19 @@ public final class EndpointBalancer {
             }
         }
         return channels.get(first);
+    }
+
+    /** Like {@link #current(List)}, but the first attempt goes to the leader if that is known. */
+    EndpointChannel forWrite(List<Endpoint> asked) {
+        return asked.isEmpty() ? leaderTracker.leader(System.nanoTime()).orElseGet(this::current) : current(asked);
+    }
+
+    /** Records the response to a write that has chosen its endpoint with {@link #forWrite}. */
+    void written(Object response) {
+        ResponseHeader header = StandbyEndpointTracker.header(response);
+        if (header != null) {
+            leaderTracker.written(header, System.nanoTime());
+        }
     }
 
     /**
@@ -264,6 +281,7 @@ public final class EndpointBalancer {
         if (index < 0) {
             return;
         }
+        leaderTracker.forget();
         if (why != null && AttemptFailure.isStandbyRefusal(why)) {
             standbys.refused(index, why);
         }

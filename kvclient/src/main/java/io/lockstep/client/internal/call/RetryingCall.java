@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnResponse;
@@ -298,7 +299,7 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
 
     /** Returns the endpoint for the next attempt of this call's batch. */
     EndpointChannel nextChannel(@Nullable Endpoint avoided) {
-        return balancer.current(
+        return balancer.forWrite(
                 avoided == null
                         ? plan.asked()
                         : Stream.concat(plan.asked().stream(), Stream.of(avoided))
@@ -315,13 +316,25 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
         if (result.isDone()) {
             return;
         }
-        EndpointChannel channel = only != null
-                ? only
-                : spec.kind() == Kind.NEAR_READ ? balancer.nearest(plan.asked()) : balancer.current(plan.asked());
+        EndpointChannel channel = only != null ? only : chooseChannel();
         CallAttempt<Q, A> next = new CallAttempt<>(this, channel);
         attemptsAt(channel);
         latest = next;
         next.start();
+    }
+
+    private EndpointChannel chooseChannel() {
+        if (spec.kind() == Kind.NEAR_READ) {
+            return balancer.nearest(plan.asked());
+        }
+        return prefersLeader() ? balancer.forWrite(plan.asked()) : balancer.current(plan.asked());
+    }
+
+    /** Only writes of keys do. An operator's calls stay with the endpoint that the operator has listed first. */
+    private boolean prefersLeader() {
+        return only == null
+                && spec.kind() == Kind.WRITE
+                && KVGrpc.SERVICE_NAME.equals(spec.method().getServiceName());
     }
 
     /** Ends a numbered write with its part of the batch's answer. */
@@ -347,6 +360,9 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
     public void answered(EndpointChannel channel, A answer) {
         balancer.limiter().onAnswer();
         balancer.answered(channel, answer);
+        if (prefersLeader()) {
+            balancer.written(answer);
+        }
         result.complete(answer);
     }
 
