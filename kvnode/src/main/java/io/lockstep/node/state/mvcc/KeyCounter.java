@@ -3,7 +3,6 @@ package io.lockstep.node.state.mvcc;
 import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import java.util.List;
-import java.util.OptionalLong;
 
 /**
  * Counts the keys of a range at any revision. Each page of a list needs such a count, at the revision of the first page.
@@ -14,6 +13,9 @@ import java.util.OptionalLong;
  */
 record KeyCounter(VersionedKeyReader versions, Newest newest, Runnable stillAllowed) {
     private static final int ROWS_PER_CHECK = 1024;
+
+    /** So many rows of history may be read for each lookup of a deleted key, which costs about as much. */
+    private static final int ROWS_PER_LOOKUP = 16;
 
     /** What is known about the keys of the newest revision in the database. */
     interface Newest {
@@ -27,52 +29,42 @@ record KeyCounter(VersionedKeyReader versions, Newest newest, Runnable stillAllo
 
     long count(KeyRange range, long revision) {
         long now = newest.count(range);
-        if (revision == versions.revisions().stored()) {
-            return now;
-        }
+        return revision == versions.revisions().stored() ? now : now - gainSince(revision, range);
+    }
+
+    private long gainSince(long revision, KeyRange range) {
         List<KeyRange> changed = newest.changedAfter(revision, range);
         if (changed.isEmpty()) {
-            return now;
+            return 0;
         }
-        long changedNow = changed.stream().mapToLong(newest::count).sum();
-        return now
-                - gainInHistory(range, revision, changedNow)
-                        .orElseGet(() -> changedNow
-                                - changed.stream()
-                                        .mapToLong(part -> walk(part, revision))
-                                        .sum());
-    }
-
-    /** Returns by how many keys the range has grown after a revision, unless history has too many later rows. */
-    private OptionalLong gainInHistory(KeyRange range, long revision, long maxRows) {
-        if (versions.revisions().stored() - revision > maxRows) {
-            return OptionalLong.empty();
-        }
-        long gain = 0;
+        long keysNow = changed.stream().mapToLong(newest::count).sum();
         try (Cursor rows = versions.reader().cursor(ColumnFamily.HISTORY, HistoryRow.firstKeyOf(revision + 1), null)) {
-            for (long seen = 1; rows.valid(); rows.next(), seen++) {
-                if (seen > maxRows) {
-                    return OptionalLong.empty();
-                }
-                HistoryRow row = HistoryRow.decode(rows.key(), rows.valueHead(HistoryRow.HEAD_BYTES));
-                if (row.added() != 0 && range.contains(row.userKey())) {
-                    gain += row.added();
-                }
-                if (seen % ROWS_PER_CHECK == 0) {
-                    stillAllowed.run();
+            long gain = read(rows, keysNow, range);
+            long keysThen = 0;
+            for (int part = 0; part < changed.size() && rows.valid(); part++) {
+                try (KeyValueScan scan = versions.scan(changed.get(part), revision, stillAllowed)) {
+                    while (rows.valid() && scan.advance()) {
+                        // Each key beyond today's number was deleted, and has cost a lookup. History may win after all.
+                        gain += ++keysThen > keysNow ? read(rows, ROWS_PER_LOOKUP, range) : 0;
+                    }
                 }
             }
+            return rows.valid() ? keysNow - keysThen : gain;
         }
-        return OptionalLong.of(gain);
     }
 
-    private long walk(KeyRange range, long revision) {
-        long count = 0;
-        try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
-            while (scan.advance()) {
-                count++;
+    /** Reads at most so many rows of history, and returns by how many keys they have grown the range. */
+    private long read(Cursor rows, long maxRows, KeyRange range) {
+        long gain = 0;
+        for (long seen = 1; seen <= maxRows && rows.valid(); rows.next(), seen++) {
+            HistoryRow row = HistoryRow.decode(rows.key(), rows.valueHead(HistoryRow.HEAD_BYTES));
+            if (row.added() != 0 && range.contains(row.userKey())) {
+                gain += row.added();
+            }
+            if (seen % ROWS_PER_CHECK == 0) {
+                stillAllowed.run();
             }
         }
-        return count;
+        return gain;
     }
 }

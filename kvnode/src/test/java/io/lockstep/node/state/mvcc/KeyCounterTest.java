@@ -32,6 +32,7 @@ class KeyCounterTest {
     private ApplyBatch batch;
     private MvccWriter writer;
     private int steps;
+    private int lookups;
 
     @BeforeEach
     void fill() {
@@ -96,6 +97,7 @@ class KeyCounterTest {
     private final class StepCounter implements RowReader {
         @Override
         public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+            lookups++;
             return opened.database().get(family, key);
         }
 
@@ -130,6 +132,15 @@ class KeyCounterTest {
 
         assertThat(count(0, KEYS, revision)).isEqualTo(KEYS);
         assertThat(steps).isLessThan(KEYS / 4);
+    }
+
+    @Test
+    void count_afterMostKeysWereDeleted_doesNotLookUpEach() {
+        long revision = writer.revisions().current();
+        delete(10, KEYS, 2);
+
+        assertThat(count(0, KEYS, revision)).isEqualTo(KEYS);
+        assertThat(lookups).isLessThan(KEYS / 10);
     }
 
     @Test
