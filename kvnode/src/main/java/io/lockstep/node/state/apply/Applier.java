@@ -139,7 +139,8 @@ final class Applier {
         operations.took(nanos);
         commandsInBatch += Math.max(1, command.getBatch().getWritesCount());
         hasUnpublished = true;
-        batchIsClosed |= CommandExecutor.needsBatchToItself(command);
+        // A later command may make watchers read this batch from history, which the compaction has just cut.
+        batchIsClosed |= CommandExecutor.needsBatchToItself(command) || command.hasCompaction();
         if (own) {
             results.add(new CommandResult(
                     command.getOrigin().getCounter(),

@@ -144,14 +144,19 @@ final class BatchChanges {
     /** Empties the list. Returns its changes if all are in memory, and otherwise none. */
     List<KeyChange> take() {
         List<KeyChange> taken = journal == null ? held : List.of();
+        clear();
+        puts = 0;
+        return taken;
+    }
+
+    /** Empties the list, but keeps the number of puts. */
+    void clear() {
         if (journal != null) {
             journal.close();
             journal = null;
         }
         held = new ArrayList<>();
         hidden.clear();
-        puts = 0;
         beginCommand();
-        return taken;
     }
 }

@@ -337,7 +337,8 @@ public final class MvccWriter {
     /** @param deletion deletes keys, and passes each to its argument */
     private void removeInBulk(Consumer<Consumer<byte[]>> deletion) {
         // Count the batch's earlier changes now. Watchers then read them from history, together with this revision.
-        endBatch();
+        countChanges();
+        changes.clear();
         countsAfterDeletion = counts.withoutEach(deletion, nextRevision(), batch);
         commandDeletedRange = true;
     }
@@ -432,11 +433,15 @@ public final class MvccWriter {
      * @return the changes committed since the last call, in order; none if they did not fit into memory
      */
     public List<KeyChange> endBatch() {
+        countChanges();
+        return changes.take();
+    }
+
+    private void countChanges() {
         counts = countsAfterDeletion == null
                 ? counts.after(changes::forEachAdded, revisions.stored(), batch)
                 : countsAfterDeletion;
         countsAfterDeletion = null;
-        return changes.take();
     }
 
     /** See {@link ApplyBatch#discard}. */

@@ -358,6 +358,19 @@ class LargeDeletionTest {
     }
 
     @Test
+    void deletionOfManyKeys_afterACompaction_leavesEarlierChangesToTheWatchers() {
+        try (StateHarness node = inBulk()) {
+            Command.Builder compaction = Command.newBuilder();
+            compaction.getCompactionBuilder().setRevision(2);
+
+            node.applyEntry(node.state.appliedIndex() + 1, node.entry(List.of(put("m", "1"), compaction, revoke(1))));
+            node.state.endOfBatch();
+
+            assertThat(node.changes).extracting(AppliedChanges::areOnDisk).containsExactly(false, true);
+        }
+    }
+
+    @Test
     void deletionInANumberedBatch_isInBulkOnlyIfItEndsTheBatchAnyway() {
         try (StateHarness node = inBulk()) {
             List<Integer> executed = new ArrayList<>();

@@ -144,6 +144,18 @@ class KeyCounterTest {
     }
 
     @Test
+    void bulkDeletion_afterAPutInItsBatch_countsThatPut() {
+        writer.put(key(KEYS), ByteString.EMPTY, 0, null);
+        writer.commitCommand();
+
+        writer.removeMany(keys -> keys.accept(key(0).toByteArray()), true);
+
+        assertThat(writer.puts()).isEqualTo(1);
+        commit();
+        assertThat(count(0, 2 * KEYS, writer.revisions().current())).isEqualTo(KEYS);
+    }
+
+    @Test
     void count_afterAnyChangesAndRestarts_isThatOfItsRevision() {
         Random random = new Random(1);
         Map<Long, BitSet> past = new HashMap<>();
