@@ -28,8 +28,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -242,7 +242,10 @@ class WatchOverGrpcTest {
                     .build());
             put("z", "1");
             put("z", "2");
-            return watch.answers.stream().filter(answer -> answer.getWatchId() == -1).count() > requests.get();
+            return watch.answers.stream()
+                            .filter(answer -> answer.getWatchId() == -1)
+                            .count()
+                    > requests.get();
         });
 
         assertThat(watch.events()).isEmpty();

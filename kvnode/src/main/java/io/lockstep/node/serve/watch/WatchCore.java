@@ -10,7 +10,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +41,8 @@ final class WatchCore {
     private final ProgressNotifier progress;
     private final EventBudget budget;
     private final WatcherIndex synced = new WatcherIndex();
-    /** The watchers that wait for a read of history, first come, first served. */
-    private final SequencedSet<Watcher> unsynced = new LinkedHashSet<>();
+    /** The watchers that wait for a read of history. */
+    private final Set<Watcher> unsynced = new LinkedHashSet<>();
 
     /** Synced watchers have received all events up to this revision. */
     private long syncedTo;
@@ -54,6 +53,7 @@ final class WatchCore {
     /** Whether the last read of history started at the watcher that was furthest behind. */
     private boolean readFromOldest;
 
+    private long turns;
     private int watchers;
     private long slowCount;
     private long eventCount;
@@ -130,6 +130,7 @@ final class WatchCore {
             continueFrom(now);
         }
         watchers++;
+        watcher.turn = ++turns;
         watcher.stream.watchers.put(watcher.id, watcher);
         watcher.stream.send(WatchResponse.newBuilder().setWatchId(watcher.id).setCreated(true), now);
         progress.add(watcher);
@@ -314,9 +315,8 @@ final class WatchCore {
             return null;
         }
         readFromOldest = !readFromOldest;
-        Watcher first = readFromOldest
-                ? Collections.min(unsynced, Comparator.comparingLong(watcher -> watcher.next))
-                : unsynced.getFirst();
+        Watcher first = Collections.min(
+                unsynced, Comparator.comparingLong(watcher -> readFromOldest ? watcher.next : watcher.turn));
         List<Watcher> group = unsynced.stream()
                 .filter(watcher -> canShareRead(first, watcher))
                 .toList();
@@ -360,10 +360,11 @@ final class WatchCore {
             if (watcher.next < oldest) {
                 compacted(watcher, oldest, found.reasonFor(watcher));
             } else if (watcher.next > to + 1 || watcher.deferred) {
-                // The read did not get this far. These watchers are next, so that a long replay can't starve them.
+                // The read did not get this far. The watcher keeps its turn.
                 place(watcher);
             } else {
                 served.add(watcher);
+                watcher.turn = ++turns;
             }
         }
         new EventBatch(found.chunk().changes().stream().map(WatchEvent::new).toList())

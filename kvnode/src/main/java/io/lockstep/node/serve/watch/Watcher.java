@@ -41,6 +41,9 @@ final class Watcher {
 
     /** The first revision that the watcher has not received. While it is synced, only its own events advance this. */
     long next;
+    /** Rises when a read of history has served the watcher. Of the unsynced watchers, the lowest one has the next turn. */
+    long turn;
+
     /** Whether its last read of history had no memory left for it: see {@link CatchUpRead}. */
     boolean deferred;
 

@@ -149,16 +149,19 @@ class PromptProgressTest {
         }
 
         int requests = 11;
-        assertThat(clients).allSatisfy(client -> assertThat(client.notified()).hasSizeBetween(requests + 1, requests + 4));
-}
+        assertThat(clients)
+                .allSatisfy(client -> assertThat(client.notified()).hasSizeBetween(requests + 1, requests + 4));
+    }
 
     @Test
     void manyStreamsAfterTheLastWrite_areAllNotifiedOfIt_alsoIfOthersLeave() {
-        List<Client> clients = Stream.generate(() -> new Client().watch(true).request()).limit(150).toList();
+        List<Client> clients = Stream.generate(() -> new Client().watch(true).request())
+                .limit(150)
+                .toList();
 
         long waitNanos = change(0, "other");
         clients.subList(0, 60).forEach(client -> core.close(client.stream));
-while (waitNanos > 0) {
+        while (waitNanos > 0) {
             nowNanos += waitNanos;
             waitNanos = core.notifyPromptly(nowNanos);
         }

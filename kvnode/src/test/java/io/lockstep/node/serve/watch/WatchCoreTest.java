@@ -201,17 +201,21 @@ class WatchCoreTest {
     }
 
     @Test
-    void watcherThatIsALittleBehind_doesNotWaitForALongReplay() {
+    void watcherThatIsALittleBehind_waitsOnlyOneTurnOfEachLongReplay() {
         history.batch(Collections.nCopies(50 * LIMITS.history().changes(), List.of("busy")));
         happen("a");
-        core.create(stream, watch("a").setStartRevision(2).build());
+        int replays = 5;
+        for (int i = 0; i < replays; i++) {
+            core.create(stream, watch("a").setStartRevision(2 + 1_000 * i).build());
+        }
         core.create(stream, watch("a").setStartRevision(history.revision).build());
 
-        catchUp();
-        catchUp();
+        for (int i = 0; i < 2 * (replays + 1); i++) {
+            catchUp();
+        }
 
         assertThat(sink.of(0)).isEmpty();
-        assertThat(sink.of(1)).containsExactly(history.revision + "+a");
+        assertThat(sink.of(replays)).containsExactly(history.revision + "+a");
     }
 
     @Test
