@@ -1,10 +1,10 @@
 package io.lockstep.node.rpc.call;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.protobuf.Message;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.node.serve.watch.EncodedEvents;
-import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;

@@ -28,10 +28,10 @@ final class GrpcPieces implements Pieces {
     private final Iterator<ResponseRun.Response> responses;
 
     /** The rest of the current message is in these four, in this order. */
-private ByteBuffer prefix = ByteBuffer.allocate(0);
+    private ByteBuffer prefix = ByteBuffer.allocate(0);
 
-private ByteBuffer head = prefix;
-private ByteBuffer events = prefix;
+    private ByteBuffer head = prefix;
+    private ByteBuffer events = prefix;
     private @Nullable SpilledResponse file;
 
     /** An upper bound of what is left, which is exact for a file. */
@@ -113,7 +113,7 @@ private ByteBuffer events = prefix;
             events = ByteBuffer.wrap(
                     next.events() == null ? new byte[0] : next.events().protobuf());
             head = ByteBuffer.wrap(next.head().toByteArray());
-prefix = prefix(head.remaining() + events.remaining());
+            prefix = prefix(head.remaining() + events.remaining());
         }
         ByteBuffer from = prefix.hasRemaining() ? prefix : head.hasRemaining() ? head : events;
         if (file != null && !from.hasRemaining()) {
