@@ -334,7 +334,10 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
     private boolean prefersLeader() {
         return only == null
                 && spec.kind() == Kind.WRITE
-                && KVGrpc.SERVICE_NAME.equals(spec.method().getServiceName());
+                && KVGrpc.SERVICE_NAME.equals(spec.method().getServiceName())
+                && !KVGrpc.getCompactMethod()
+                        .getFullMethodName()
+                        .equals(spec.method().getFullMethodName());
     }
 
     /** Ends a numbered write with its part of the batch's answer. */
