@@ -29,6 +29,8 @@ import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.proto.site.SiteStatusRequest;
+import io.lockstep.proto.site.SitesGrpc;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -306,7 +308,12 @@ public class BackupRestorerTest {
     /** No event shows the jump, because the source is not written to. */
     @Test
     void standby_atTheRevisionOfTheBackup_followsItsRestoredSourceAcrossTheJump() throws Exception {
-        Path file = save(source().channel(), temp.resolve("backup.db"));
+        KvNode original = source();
+        // Only a timeline proves that two restored sites have the same history. A cluster gets it at its first tick.
+        SitesGrpc.SitesBlockingStub sites = SitesGrpc.newBlockingStub(original.channel());
+        await().until(() ->
+                sites.status(SiteStatusRequest.getDefaultInstance()).getRecord().getTimelinesCount() > 0);
+        Path file = save(original.channel(), temp.resolve("backup.db"));
         Map<String, HostPort> peers = peers(1);
         restore("r1", peers, BY_CLOCK).from(file);
         int port = TestPortAllocator.take();
