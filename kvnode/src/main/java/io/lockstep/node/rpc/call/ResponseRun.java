@@ -1,11 +1,9 @@
 package io.lockstep.node.rpc.call;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.protobuf.Message;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.node.serve.watch.EncodedEvents;
-import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,22 +33,15 @@ public record ResponseRun(Message head, List<EncodedEvents> events, int sharedBy
         return Math.max(1, events.size()) * (prefixBytes + head.getSerializedSize()) + sharedBytes;
     }
 
-    /**
-     * Builds the responses of these runs, one at a time. The iterator drops each message as it returns it. The caller
-     * keeps the serialised form, and a stalled client's message would otherwise take twice the memory that it counts.
-     */
+    /** Builds the responses of these runs, one at a time. */
     public static Iterator<Response> responsesOf(List<ResponseRun> runs) {
-        return Iterators.concat(Iterators.transform(consuming(runs), ResponseRun::responses));
-    }
-
-    private static <T> Iterator<T> consuming(List<T> items) {
-        return Iterables.consumingIterable(new ArrayDeque<>(items)).iterator();
+        return Iterators.concat(Iterators.transform(runs.iterator(), ResponseRun::responses));
     }
 
     private Iterator<Response> responses() {
         Iterator<EncodedEvents> rest = events.iterator();
         return events.isEmpty()
-                ? consuming(List.of(new Response(head, null)))
+                ? Iterators.singletonIterator(new Response(head, null))
                 : Iterators.transform(
                         rest, each -> new Response(rest.hasNext() ? headAt(each.revision()) : head, each));
     }

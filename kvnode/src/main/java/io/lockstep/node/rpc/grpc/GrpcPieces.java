@@ -27,11 +27,10 @@ final class GrpcPieces implements Pieces {
     private final int streamId;
     private final Iterator<ResponseRun.Response> responses;
 
-    /** The rest of the current message is in these four, in this order. */
-    private ByteBuffer prefix = ByteBuffer.allocate(0);
+    /** The rest of the current message is in these three, in this order. */
+    private ByteBuffer head = ByteBuffer.allocate(0);
 
-    private ByteBuffer head = prefix;
-    private ByteBuffer events = prefix;
+    private ByteBuffer events = head;
     private @Nullable SpilledResponse file;
 
     /** An upper bound of what is left, which is exact for a file. */
@@ -49,14 +48,15 @@ final class GrpcPieces implements Pieces {
     GrpcPieces(GrpcConnection connection, int streamId, SpilledResponse file) {
         this(connection, streamId, List.of());
         this.file = file;
-        prefix = prefix(file.sizeBytes());
+        head = prefixed(new byte[0], file.sizeBytes());
         leftBytes = (long) GrpcConnection.PREFIX_BYTES + file.sizeBytes();
     }
 
-    private static ByteBuffer prefix(int messageBytes) {
-        return ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES)
+    private static ByteBuffer prefixed(byte[] start, int moreBytes) {
+        return ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES + start.length)
                 .put((byte) 0)
-                .putInt(messageBytes)
+                .putInt(start.length + moreBytes)
+                .put(start)
                 .flip();
     }
 
@@ -66,7 +66,7 @@ final class GrpcPieces implements Pieces {
     }
 
     private boolean isWithinMessage() {
-        return prefix.hasRemaining() || head.hasRemaining() || events.hasRemaining() || (file != null && leftBytes > 0);
+        return head.hasRemaining() || events.hasRemaining() || (file != null && leftBytes > 0);
     }
 
     /** A file's memory is reserved, so its piece need not shrink to what the client accepts now. */
@@ -112,10 +112,9 @@ final class GrpcPieces implements Pieces {
             ResponseRun.Response next = responses.next();
             events = ByteBuffer.wrap(
                     next.events() == null ? new byte[0] : next.events().protobuf());
-            head = ByteBuffer.wrap(next.head().toByteArray());
-            prefix = prefix(head.remaining() + events.remaining());
+            head = prefixed(next.head().toByteArray(), events.remaining());
         }
-        ByteBuffer from = prefix.hasRemaining() ? prefix : head.hasRemaining() ? head : events;
+        ByteBuffer from = head.hasRemaining() ? head : events;
         if (file != null && !from.hasRemaining()) {
             int bytes = file.read(piece.nioBuffer(piece.writerIndex(), piece.writableBytes()));
             piece.writerIndex(piece.writerIndex() + bytes);
