@@ -37,7 +37,7 @@ final class ResponseWriter implements StreamCall.Outlet<Message>, ResponseBacklo
     private final SlowClients.Wait unread;
 
     /** Guarded by this, as are the fields below: senders add, and the event loop removes. */
-    private List<ResponseRun> waiting = new ArrayList<>();
+    private final List<ResponseRun> waiting = new ArrayList<>();
 
     private Load queued = Load.NONE;
     private Load writing = Load.NONE;
@@ -126,8 +126,9 @@ final class ResponseWriter implements StreamCall.Outlet<Message>, ResponseBacklo
         List<ResponseRun> batch;
         Status status;
         synchronized (this) {
-            batch = waiting;
-            waiting = new ArrayList<>();
+            // Not a swap: a dropped list in the old generation would keep its responses until a full collection.
+            batch = List.copyOf(waiting);
+            waiting.clear();
             writing = queued;
             status = end;
         }
