@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.lockstep</groupId>
     <artifactId>lockstep-bom</artifactId>
-    <version>0.9.0-SNAPSHOT</version>
+    <version>0.9.0</version>
     <relativePath>bom/pom.xml</relativePath>
   </parent>
   <artifactId>lockstep</artifactId>
@@ -38,7 +38,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Its code runs with every later gRPC, so it matches the oldest one that the client supports. -->
     <grpc.generator.version>1.83.0</grpc.generator.version>

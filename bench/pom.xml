@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.lockstep</groupId>
     <artifactId>lockstep</artifactId>
-    <version>0.9.0-SNAPSHOT</version>
+    <version>0.9.0</version>
   </parent>
   <artifactId>lockstep-bench</artifactId>
   <name>Lockstep benchmarks</name>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.lockstep</groupId>
     <artifactId>lockstep</artifactId>
-    <version>0.9.0-SNAPSHOT</version>
+    <version>0.9.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lockstep-kvclient-shaded</artifactId>
@@ -84,6 +84,7 @@
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>module-info.class</exclude>
                     <exclude>google/**</exclude>
                   </excludes>
                 </filter>

@@ -58,7 +58,7 @@ func putOnce(ctx context.Context, client *clientv3.Client, ticket, key, value st
 	return err
 }
 
-// answerLosingKV executes puts, but hides the answers to the first two.
+// answerLosingKV executes puts, but hides the responses to the first two.
 type answerLosingKV struct {
 	clientv3.KV
 	puts int

@@ -36,7 +36,7 @@ type clients struct {
 	// The lock guards the fields below, which all clients share.
 	lock    sync.Mutex
 	answers int
-	// acknowledged is the highest revision of any answer.
+	// acknowledged is the highest revision of any response.
 	acknowledged int64
 	// witnessed holds, for each member, the revision of the newest event that its witness has received.
 	witnessed []int64

@@ -1,4 +1,4 @@
-// Robustness sends the traffic of etcd's robustness tests to a new cluster, and lets etcd's model judge the answers.
+// Robustness sends the traffic of etcd's robustness tests to a new cluster, and lets etcd's model judge the responses.
 //
 // It neither starts members nor injects faults; RobustnessRuns does that with the harness of the fault tests. This
 // program prints "ready for faults" once the traffic has reached its rate. When its standard input ends, it stops the

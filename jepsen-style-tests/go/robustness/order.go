@@ -34,7 +34,7 @@ func callsIn(reports []report.ClientReport) (calls []call) {
 
 func (c call) isUnanswered() bool { return c.response.Error != "" }
 
-// changedKeys reports whether the call is a transaction whose answer shows a change. Puts and deletions count as such.
+// changedKeys reports whether the call is a transaction whose response shows a change. Puts and deletions count as such.
 func (c call) changedKeys() bool {
 	if c.request.Type != model.Txn || c.isUnanswered() {
 		return false

@@ -38,7 +38,7 @@ var profiles = map[string]profile{
 
 type history struct {
 	reports []report.ClientReport
-	// duration is the time from the first fault on, and answers counts the calls that were answered in it.
+	// duration is the time from the first fault on, and responses counts the calls that were answered in it.
 	duration time.Duration
 	answers  int
 	// incomplete says why the history lacks its proper end, or is nil.

@@ -3,5 +3,5 @@ name: lockstep
 description: A distributed key-value store that speaks the etcd v3 API.
 version: 0.9.0
 # The image's tag: the version of the project that builds it.
-appVersion: 0.9.0-SNAPSHOT
+appVersion: 0.9.0
 kubeVersion: ">=1.25.0-0"

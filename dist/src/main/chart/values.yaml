@@ -30,7 +30,8 @@ resources:
   requests: {cpu: 500m}
   limits: {memory: 1536Mi}
 
-# The namespaces whose pods may reach the client port, in addition to the release's own: those of applications, and that of Prometheus.
+# The namespaces whose pods may reach the client port and the ports of listen-metrics-urls, in addition to the release's own: those of
+# applications, and that of Prometheus.
 # ["*"] admits everybody, also from outside the Kubernetes cluster. Default: none. But an installed release that admits
 # everybody keeps doing so until you set this. Tools that only render the chart can't know that: set it before you upgrade.
 clientNamespaces: null

@@ -1,3 +1,6 @@
+{{- if get (.Values.settings | default dict) "listen-client-http-urls" }}
+{{- fail "settings.listen-client-http-urls would move the probes away from the client port, so no member would become ready: remove it" }}
+{{- end }}
 {{- $name := .Release.Name }}
 {{- $domain := include "lockstep.domain" . }}
 {{- $clients := ternary "https" "http" (ne .Values.tls.client "") }}
@@ -187,16 +190,17 @@ spec:
             {{- range $folder, $secret := .Values.tls }}{{ if $secret }}
             - {name: tls-{{ $folder }}, mountPath: /etc/lockstep/{{ $folder }}, readOnly: true}
             {{- end }}{{ end }}
-            {{- range .Values.secrets }}
-            - {name: secret-{{ . }}, mountPath: /etc/lockstep/{{ . }}, readOnly: true}
+            {{- /* A volume's name must be shorter than a secret's, and can't contain a dot. */}}
+            {{- range $index, $secret := .Values.secrets }}
+            - {name: secret-{{ $index }}, mountPath: /etc/lockstep/{{ $secret }}, readOnly: true}
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
         {{- range $folder, $secret := .Values.tls }}{{ if $secret }}
-        - {name: tls-{{ $folder }}, secret: {secretName: {{ $secret }}}}
+        - {name: tls-{{ $folder }}, secret: {secretName: {{ quote $secret }}}}
         {{- end }}{{ end }}
-        {{- range .Values.secrets }}
-        - {name: secret-{{ . }}, secret: {secretName: {{ . }}}}
+        {{- range $index, $secret := .Values.secrets }}
+        - {name: secret-{{ $index }}, secret: {secretName: {{ quote $secret }}}}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

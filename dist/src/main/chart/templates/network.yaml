@@ -10,7 +10,13 @@ spec:
     matchLabels: {{- include "lockstep.labels" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{port: client}]
+    - ports:
+        - port: client
+        {{- range get (.Values.settings | default dict) "listen-metrics-urls" | toString | splitList "," }}
+        {{- with trim . | regexFind ":[0-9]+/?$" | trimAll ":/" | atoi }}
+        - port: {{ . }}
+        {{- end }}
+        {{- end }}
       {{- with include "lockstep.clientNamespaces" . }}
       from:
         - namespaceSelector:

@@ -57,7 +57,7 @@ public final class Counter {
         }
     }
 
-    /** A key's version counts its writes, including those whose answer was lost. Each must have added 1. */
+    /** A key's version counts its writes, including those whose response was lost. Each must have added 1. */
     static boolean check(Keyspace keys) {
         KeyValue counter = keys.read("counter").first().orElseThrow();
         long lost = counter.version() - Long.parseLong(counter.value());

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/common.sh"
 
 work() {
-  confirmed=0
+  confirmed=
   for room in $(seq "$2"); do
     sleep 0.3
     if [ "$1" = fixed ]; then
@@ -14,15 +14,13 @@ work() {
       continue
     fi
     echo "room $room is booked"
-    confirmed=$((confirmed + 1))
+    confirmed+=" room/$room"
   done
-  retry put confirmed $confirmed
+  retry put confirmed "$confirmed"
 }
 
 check() {
-  booked=$(retry count room/) confirmed=$(retry call get confirmed --print-value-only)
-  echo "$booked rooms are booked, and $confirmed guests know it"
-  [ "$booked" = "$confirmed" ]
+  none "booked without the guest's knowledge" "$(unpaired "$(keys room/) $(retry call get confirmed --print-value-only)")"
 }
 
 main "$@"

@@ -51,7 +51,7 @@ work() {
 
 check() {
   retry call get --prefix unknown/ --print-value-only |
-    awk '{ unknown += $1 } END { print unknown + 0 " routes were unknown to a copy"; exit unknown != 0 }'
+    awk '{ unknown += $1 } END { print unknown + 0 " keys of route/ were unknown to a copy"; exit unknown != 0 }'
 }
 
 main "$@"

@@ -11,6 +11,14 @@ txn() { printf '%b\n%b\n\n\n' "${1:+$1\n}" "$2" | call txn --write-out fields; }
 field() { sed -n "s/^\"$1\" : //p"; }
 count() { call get --prefix --limit 1 --write-out fields "$@" | field Count; }
 retry() { until "$@"; do echo "$1 failed, trying again" >&2; sleep 0.3; done; }
+keys() { retry call get --prefix --keys-only "$1"; }
+unpaired() { xargs -n 1 <<< "$1" | sort | uniq -u; } # prints the words that occur only once
+
+# Fails if there are wrong keys, and prints them, so that the report begins with what happened to them.
+none() { # what is wrong, keys
+  echo "$1: $(xargs <<< "${2:-none}")"
+  [ -z "$2" ]
+}
 
 main() {
   case ${1-} in

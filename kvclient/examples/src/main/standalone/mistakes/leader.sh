@@ -32,10 +32,8 @@ work() {
 
 # A leader's last order may always be late. Only fencing prevents that, as in counter.sh.
 check() {
-  retry call get --prefix order/ --sort-by CREATE --print-value-only | awk '
-    $1 > newest { newest = $1 }
-    $1 < newest && late[$1]++ { wrong++ }
-    END { print NR " orders, " wrong + 0 " by a leader that should have stepped down"; exit wrong > 0 }'
+  none "given by a leader that should have stepped down" "$(retry call get --prefix order/ --sort-by CREATE | paste - - |
+    awk '$2 > newest { newest = $2 } $2 < newest && late[$2]++ { print $1 }')"
 }
 
 main "$@"

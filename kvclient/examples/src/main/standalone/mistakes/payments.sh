@@ -16,8 +16,8 @@ work() {
 }
 
 check() {
-  retry call get --prefix payment/ --write-out fields | field Version |
-    awk '{ paid += $1 } END { print NR " orders, " paid " payments"; exit paid != NR }'
+  none "paid more than once" "$(retry call get --prefix payment/ --write-out fields |
+    awk '$1 == "\"Key\"" { key = $3 } $1 == "\"Version\"" && $3 > 1 { print key }')"
 }
 
 main "$@"

@@ -18,9 +18,7 @@ work() {
 }
 
 check() {
-  lost=$((100 - $(retry count todo/) - $(retry count done/)))
-  echo "$lost of 100 items are lost"
-  [ $lost = 0 ]
+  none lost "$(unpaired "$(seq -f todo/%03g 100) $(keys todo/) $(keys done/ | sed s/^done/todo/)")"
 }
 
 main "$@"

@@ -17,9 +17,7 @@ work() {
 }
 
 check() {
-  shared=$(retry call get --prefix guest/ --print-value-only | sort -n | uniq -d | xargs)
-  echo "seats with several guests: ${shared:-none}"
-  [ -z "$shared" ]
+  none "got a seat that was taken" "$(retry call get --prefix guest/ --sort-by CREATE | paste - - | awk 'taken[$2]++ { print $1 }')"
 }
 
 main "$@"

@@ -20,9 +20,7 @@ work() {
 }
 
 check() {
-  debits=$(retry count debit/) credits=$(retry count credit/)
-  echo "$debits debits, $credits credits"
-  [ "$debits" = "$credits" ]
+  none "has no counterpart" "$(unpaired "$(keys debit/) $(keys credit/ | sed s/^credit/debit/)")"
 }
 
 main "$@"

@@ -47,7 +47,7 @@ work() {
 
 check() {
   refused=$(retry count refused/)
-  echo "$refused reports were refused although their lease was alive"
+  echo "$refused holders lost report-lock although their lease was alive"
   [ "$refused" = 0 ]
 }
 

@@ -29,7 +29,7 @@ work() {
 
 check() {
   missed=$(retry call get missed --print-value-only)
-  echo "the watcher missed $missed changes"
+  echo "the watcher did not see $missed changes of price"
   [ "$missed" = 0 ]
 }
 

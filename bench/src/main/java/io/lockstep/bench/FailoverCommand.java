@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
             "",
             "With --situations, measure kills, routine operations, slow disks, far or broken links, CPU limits or a"
                     + " crowd of clients instead, next to --peer."
-                    + " All but kill, routine and crowd need root, and have their data in the temporary folder."
+                    + " All but kill, freeze, routine and crowd need root, and have their data in the temporary folder."
                     + " --dir keeps the members' logs."
                     + " Exits with 1 if --system misses a requirement or can't be measured; aims are only shown."
         })
@@ -90,10 +90,10 @@ final class FailoverCommand extends ClusterBenchCommand {
     @Option(
             names = "--members",
             paramLabel = "N",
-            description = "Number of members in the situations kill and routine.")
+            description = "Number of members in the situations kill, freeze and routine.")
     int members = 3;
 
-    @Option(names = "--tls", description = "Use TLS on both ports in the situations kill and routine.")
+    @Option(names = "--tls", description = "Use TLS on both ports in the situations kill, freeze and routine.")
     boolean tls;
 
     @Option(
@@ -143,7 +143,7 @@ final class FailoverCommand extends ClusterBenchCommand {
         RunSize size = checked(
                 () -> new RunSize(rounds, seconds, steadySeconds, backlogMiB, clients, millicores, members, tls));
         if (!chosen.stream().allMatch(Situation::takesAnyCluster)) {
-            reject("applies only to the situations kill and routine", "--members", "--tls");
+            reject("applies only to the situations kill, freeze and routine", "--members", "--tls");
         }
         if (!chosen.contains(Situation.ROUTINE)) {
             reject("needs the situation routine", "--upgrade-from");

@@ -57,6 +57,8 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void compare_light_tellsTheRolesApartAndGivesIntervals() {
         String[] args = {"compare", "--light", "--subject=etcd", "--pairs=3", "--first-warmup=1", "--dir=" + folder};
 

@@ -55,6 +55,22 @@ final class CommandUsageTest {
         put a                          | standard input is empty
         put a b --lease xyz            | hexadecimal
         put a b --ignore-value         | VALUE
+        put a b --if-mod-rev -1        | --if-mod-rev is -1
+        put a b --if-mod-rev null      | "null" is not a whole number
+        put a b --if-mod-rev 0 --ack accepted | leave --ack out
+        put a b --if-absent            | use --if-mod-rev N, with 0
+        lock a --wait 5 true           | 5s
+        lock a --wait -1s true         | --wait "-1s"
+        lock a --timeout 5s true       | use --wait TIME
+        watch                          | KEY is missing
+        watch --prefix                 | KEY is missing
+        watch a --limit 0              | --limit is 0
+        watch a --once                 | use --limit N
+        watch a -i                     | from standard input
+        watch -i --rev 1               | from standard input
+        lease grant 5 -w protobuf      | only for get, put, del, txn and watch
+        status --dir a --endpoints a:1 | can't be combined with --endpoints
+        status --site b --endpoints a:1 | give one of them
         del                            | 'KEY'
         del a --range                  | END
         compact                        | 'REVISION'

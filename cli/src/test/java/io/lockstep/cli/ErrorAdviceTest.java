@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the advice that {@code kv} adds to a server's answer. */
+/** Tests the advice that {@code kv} adds to a server's response. */
 @Tag("full")
 @Timeout(300)
 final class ErrorAdviceTest {

@@ -76,8 +76,8 @@ final class EtcdctlOperatorsOutputTest {
                         + Long.toUnsignedString(Long.parseUnsignedLong(member, 16)) + "\",\"alarm\":\"" + alarm
                         + "\"}"))
                 .build();
-        HttpResponse<String> answer = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     @ParameterizedTest

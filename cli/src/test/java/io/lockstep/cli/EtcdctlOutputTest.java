@@ -104,7 +104,7 @@ final class EtcdctlOutputTest {
         assertThat(assertSame("endpoint status --cluster -w table", "status")).contains(etcd.endpoint());
     }
 
-    /** Asks etcdctl again if the answers differ: etcd's database may have grown between the two. */
+    /** Asks etcdctl again if the responses differ: etcd's database may have grown between the two. */
     private static String assertSame(String wordsOfEtcdctl, String words) throws Exception {
         RealEtcd.Result expected = etcd.etcdctl("", wordsOfEtcdctl.split(" "));
         KvRun.Result result = kv.run(words.split(" "));

@@ -100,19 +100,19 @@ final class ExportToEtcdTest {
     private void assertExportAnswersAlike(Machine member, Function<StoreObserver, List<String>> questions)
             throws Exception {
         export(member);
-        List<String> answers;
+        List<String> responses;
         try (StoreObserver store = new StoreObserver(endpoint(member))) {
-            answers = questions.apply(store);
+            responses = questions.apply(store);
         }
         for (Series series : BOTH) {
             try (RealEtcd etcd = RealEtcd.restore(exported(), series);
                     StoreObserver store = new StoreObserver(etcd.endpoint())) {
-                assertThat(questions.apply(store)).as("%s", series).isEqualTo(answers);
+                assertThat(questions.apply(store)).as("%s", series).isEqualTo(responses);
             }
         }
         try (StoreObserver store =
                 new StoreObserver(endpoint(restored(exported(), "10.9." + imports++, "--bump-revision=0")))) {
-            assertThat(questions.apply(store)).as("imported again").isEqualTo(answers);
+            assertThat(questions.apply(store)).as("imported again").isEqualTo(responses);
         }
     }
 
@@ -441,10 +441,10 @@ final class ExportToEtcdTest {
     void wayBack_asThePageHasIt_resumesAWatchAtThreeMembersOfEtcd() throws Exception {
         List<Machine> cluster = machines.cluster("10.0.0", 3);
         Machine n1 = cluster.get(0);
-        List<String> answers;
+        List<String> responses;
         try (StoreObserver store = new StoreObserver(endpoint(n1))) {
             new RandomHistory(store, 1).write(20);
-            answers = everything(store, 5);
+            responses = everything(store, 5);
         }
         page(n1, 1).run("save for etcd", n1);
         List<RealEtcd> etcds = new ArrayList<>();
@@ -464,7 +464,7 @@ final class ExportToEtcdTest {
             }
             for (RealEtcd etcd : etcds) {
                 try (StoreObserver store = new StoreObserver(etcd.endpoint())) {
-                    assertThat(everything(store, 5)).isEqualTo(answers);
+                    assertThat(everything(store, 5)).isEqualTo(responses);
                 }
             }
         } finally {

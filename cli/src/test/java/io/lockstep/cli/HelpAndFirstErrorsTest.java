@@ -173,7 +173,7 @@ final class HelpAndFirstErrorsTest {
     @Test
     void variable_withAWrongValue_isNamed() {
         assertThat(run(Map.of("ETCDCTL_WRITE_OUT", "xml"), "get a").err())
-                .isEqualTo("kv: ETCDCTL_WRITE_OUT \"xml\" is none of simple, json, fields, table\n");
+                .isEqualTo("kv: ETCDCTL_WRITE_OUT \"xml\" is none of simple, json, fields, table, protobuf\n");
     }
 
     @Test

@@ -422,7 +422,7 @@ final class LocalClusterTest {
         assertDone(lag);
         assertThat(lag.out()).contains("STALENESS", "leader").containsPattern("<= \\d+ ms");
         assertThat(lag.out().lines())
-                .as("a head and two looks at three members")
+                .as("a header, and two rounds of three members")
                 .hasSize(7);
         assertDone(kv.run("put", "greeting", "hello"));
     }

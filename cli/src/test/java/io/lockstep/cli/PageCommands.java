@@ -108,7 +108,7 @@ final class PageCommands {
         return result.exitCode();
     }
 
-    /** A recovery or an undo reads its answer only from a terminal. */
+    /** A recovery or an undo reads its response only from a terminal. */
     private static KvRun.Result kv(String input, List<String> arguments, ManualExampleMachines.Machine on) {
         System.setProperty(
                 "kv.typed",
@@ -137,7 +137,7 @@ final class PageCommands {
         return new KvRun.Result(0, "", "");
     }
 
-    /** A new member knows its leader long before it has caught up. A refusal for lack of a user is an answer too. */
+    /** A new member knows its leader long before it has caught up. A refusal for lack of a user is a response too. */
     private static boolean serves(KvNode node) {
         try {
             ClusterGrpc.newBlockingStub(node.channel())

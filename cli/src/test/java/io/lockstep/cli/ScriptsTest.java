@@ -159,7 +159,7 @@ final class ScriptsTest {
         assertThat(kv().run("get", "raw", "--raw", word).exitCode()).isEqualTo(CommandFailed.USAGE);
     }
 
-    /** The shell makes it certain that the pipe is closed before the answer is printed. */
+    /** The shell makes it certain that the pipe is closed before the response is printed. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void output_thatTheNextProgramStopsReading_endsWithoutAWord() throws Exception {

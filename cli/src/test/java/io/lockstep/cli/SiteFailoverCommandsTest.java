@@ -223,9 +223,9 @@ final class SiteFailoverCommandsTest {
                         Endpoint.parse(b.reachable(B)).port()))
                 .addService(new SitesGrpc.SitesImplBase() {
                     @Override
-                    public void status(SiteStatusRequest request, StreamObserver<SiteStatusResponse> answer) {
-                        answer.onNext(standby);
-                        answer.onCompleted();
+                    public void status(SiteStatusRequest request, StreamObserver<SiteStatusResponse> response) {
+                        response.onNext(standby);
+                        response.onCompleted();
                     }
                 })
                 .build()

@@ -153,8 +153,8 @@ final class JavaClientGuideTest {
     }
 
     @Test
-    void unknownOutcomeExample_firstAnswerLost_writesOnce() throws Exception {
-        FirstTxnAnswerLoss loss = new FirstTxnAnswerLoss();
+    void unknownOutcomeExample_firstResponseLost_writesOnce() throws Exception {
+        FirstTxnResponseLoss loss = new FirstTxnResponseLoss();
         try (KvClient lossy = builder(cluster.endpoint(0)).interceptors(loss).build()) {
             run(
                     code("java-client.md", block -> block.contains("UnknownOutcome")),
@@ -284,7 +284,7 @@ final class JavaClientGuideTest {
     }
 
     /** Reports the first transaction that the cluster has executed as a lost connection. */
-    private static final class FirstTxnAnswerLoss implements ClientInterceptor {
+    private static final class FirstTxnResponseLoss implements ClientInterceptor {
         /** Set by the client's event loop, read by the test. */
         final AtomicBoolean happened = new AtomicBoolean();
 

@@ -190,8 +190,8 @@ final class AotTrainingClients {
         InterruptibleWait.await(client.cluster().members(Consistency.linearizable()));
         InterruptibleWait.await(client.maintenance().status(client.endpoints().get(0)));
         for (String page : List.of("/health", "/metrics")) {
-            try (InputStream answer = URI.create(member + page).toURL().openStream()) {
-                answer.readAllBytes();
+            try (InputStream response = URI.create(member + page).toURL().openStream()) {
+                response.readAllBytes();
             }
         }
     }
@@ -203,10 +203,10 @@ final class AotTrainingClients {
     /** Ignores events, because only the server's side of the watch is trained. */
     private static final class Silent implements WatchListener {
         @Override
-        public void onAnswer(WatchResponse answer) {}
+        public void onAnswer(WatchResponse response) {}
 
         @Override
-        public void onCompacted(WatchResponse answer) {}
+        public void onCompacted(WatchResponse response) {}
 
         @Override
         public void onRefused(String reason) {

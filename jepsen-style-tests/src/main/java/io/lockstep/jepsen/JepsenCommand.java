@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "jepsen",
-        description = "Injects faults into a real cluster, and checks the answers that its clients got.",
+        description = "Injects faults into a real cluster, and checks the responses that its clients got.",
         mixinStandardHelpOptions = true,
         subcommands = {RunCommand.class, MatrixCommand.class, MutantsCommand.class},
         synopsisSubcommandLabel = "COMMAND")

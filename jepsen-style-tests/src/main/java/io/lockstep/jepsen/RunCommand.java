@@ -76,7 +76,7 @@ final class RunCommand implements Callable<Integer> {
                 "The faults to inject, separated by commas: those of \"kv jepsen test\" that need neither root nor"
                         + " namespaces, and those below (default: " + ProgramOptions.DEFAULT_FAULTS
                         + "; also copies and compact-unseen with several copies, and kill-copy with --duration).",
-                "lost-answer: a write is executed, and its answer never arrives",
+                "lost-answer: a write is executed, and its response never arrives",
                 "lagging-member: the member from which a copy reads falls behind",
                 "no-majority: no member reaches another for 10 s",
                 "kill-copy: a copy is killed just after a write, and started again",

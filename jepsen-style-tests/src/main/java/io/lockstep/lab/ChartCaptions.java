@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The captions of a run's charts. A run may end early or get no answers, so each sentence depends on the measurement
+ * The captions of a run's charts. A run may end early or get no responses, so each sentence depends on the measurement
  * that it reports, and none assumes that a planned fault happened.
  */
 final class ChartCaptions {
@@ -70,14 +70,14 @@ final class ChartCaptions {
 
     String writesOverTime() {
         WriteFigures all = results.write(ConsistencyOrAckLevel.ALL);
-        return "A write with ack=all waits for the slowest member. If a member stays silent, the answer names it; "
-                + NumberFormatter.count(all.namedMissing()) + " answers did.";
+        return "A write with ack=all waits for the slowest member. If a member stays silent, the response names it; "
+                + NumberFormatter.count(all.namedMissing()) + " responses did.";
     }
 
     String staleness() {
         ReadFigures stale = results.read(ConsistencyOrAckLevel.STALE);
         return "The lines show the highest value in each " + NumberFormatter.millis(results.binSeconds() * 1_000) + "."
-                + ifMeasured(" The stalest answer was ", stale.maxTrueMillis(), " behind.")
+                + ifMeasured(" The stalest response was ", stale.maxTrueMillis(), " behind.")
                 + ifMeasured(" The highest proven staleness was ", stale.maxProvenMillis(), ".")
                 + ifMeasured(" Outside the faults, its median was ", stale.healthyMedianProvenMillis(), ".");
     }
@@ -93,12 +93,12 @@ final class ChartCaptions {
                 : NumberFormatter.count(proof.violations())
                         + " of them were STALER than they had proven: that is a bug.";
         String proven = proof.compared() == 0
-                ? "No answer proved a bound."
-                : NumberFormatter.count(proof.compared()) + " answers proved a bound; " + verdict;
+                ? "No response proved a bound."
+                : NumberFormatter.count(proof.compared()) + " responses proved a bound; " + verdict;
         return proof.unproven() == 0
                 ? proven
                 : proven + " " + NumberFormatter.count(proof.unproven())
-                        + " answers said that they had no proof, and were up to "
+                        + " responses said that they had no proof, and were up to "
                         + NumberFormatter.millis(proof.stalestUnprovenMillis()) + " behind.";
     }
 

@@ -45,10 +45,10 @@ final class LabCharts {
         }
     }
 
-    Chart answers(int node) {
+    Chart responses(int node) {
         return time.lanes(
                 "Clients of " + member(node),
-                results.answers().stream()
+                results.responses().stream()
                         .filter(each -> each.node() == node)
                         .map(each -> lane(each.level(), CALLS, each.answered(), each.failed()))
                         .toList());

@@ -86,7 +86,7 @@ final class LabPage {
             tiles.add(new HtmlPage.Tile(
                     NumberFormatter.count(results.proof().violations()) + " of "
                             + NumberFormatter.count(results.proof().compared()),
-                    "answers were staler than they had proven"));
+                    "responses were staler than they had proven"));
         }
         tiles.add(new HtmlPage.Tile(
                 ConsistencyOrAckLevel.writes().stream()
@@ -121,7 +121,7 @@ final class LabPage {
         IntStream.rangeClosed(1, LabCluster.NODES)
                 .boxed()
                 .sorted(Comparator.comparing(node -> node != results.cutOffNode()))
-                .forEach(node -> page.figure(charts.answers(node), captions.member(node)));
+                .forEach(node -> page.figure(charts.responses(node), captions.member(node)));
         captions.standstill().ifPresent(page::paragraph);
     }
 
@@ -140,11 +140,11 @@ final class LabPage {
 
     private void staleness() {
         page.section(
-                "How stale the answers were",
-                "The lab knows every acknowledged write, so it can compare what an answer proved with what it truly missed.");
+                "How stale the responses were",
+                "The lab knows every acknowledged write, so it can compare what a response proved with what it truly missed.");
         page.figure("Stale reads at each member", charts.staleness(), captions.staleness());
         page.figure(
-                charts.proof(), "Each point is an answer, and none may lie in the shaded half. " + captions.proof());
+                charts.proof(), "Each point is a response, and none may lie in the shaded half. " + captions.proof());
     }
 
     private void writes() {

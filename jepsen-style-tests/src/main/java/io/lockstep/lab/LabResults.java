@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The results of a run: all figures and chart series. Times are in seconds since the start of the time line. A duration is NaN if there was no answer to measure it on.
+ * The results of a run: all figures and chart series. Times are in seconds since the start of the time line. A duration is NaN if there was no response to measure it on.
  *
  * @param seconds the length of the time line
  * @param bands the periods of the faults, in order
  * @param cutOffNode the member that was partitioned, or 0
  * @param healthy the calls that no fault affected
- * @param answers one series for each member and setting
+ * @param responses one series for each member and setting
  * @param staleness by member number, from 1
  * @param acknowledged the kept and lost writes of each write setting
  */
@@ -27,7 +27,7 @@ record LabResults(
         Share healthy,
         List<ReadFigures> reads,
         List<WriteFigures> writes,
-        List<Answers> answers,
+        List<Responses> responses,
         Map<ConsistencyOrAckLevel, Latency> latency,
         Map<Integer, Staleness> staleness,
         Map<ConsistencyOrAckLevel, Losses> acknowledged,
@@ -40,7 +40,7 @@ record LabResults(
         faults = List.copyOf(faults);
         reads = List.copyOf(reads);
         writes = List.copyOf(writes);
-        answers = List.copyOf(answers);
+        responses = List.copyOf(responses);
         latency = Map.copyOf(latency);
         staleness = Map.copyOf(staleness);
         acknowledged = Map.copyOf(acknowledged);
@@ -57,7 +57,7 @@ record LabResults(
      */
     record RunMetadata(String command, boolean inProcess, Map<String, String> facts, List<String> gaps) {}
 
-    /** How many calls were made and how many got an answer within their deadline. */
+    /** How many calls were made and how many got a response within their deadline. */
     record Share(int asked, int answered) {
         int failed() {
             return asked - answered;
@@ -88,10 +88,10 @@ record LabResults(
      * @param minority calls to the partitioned member whose whole deadline lay within the partition
      * @param healthy the latency of calls that no fault affected
      * @param faulty the latency of the other calls
-     * @param local answers from the member's own state, without asking the leader
-     * @param stalestProven the measured staleness and the reported bound, in milliseconds, of the stalest answer that
+     * @param local responses from the member's own state, without asking the leader
+     * @param stalestProven the measured staleness and the reported bound, in milliseconds, of the stalest response that
      *     had a bound
-     * @param broken answers that were staler than the setting allows, or than they claimed
+     * @param broken responses that were staler than the setting allows, or than they claimed
      */
     record ReadFigures(
             ConsistencyOrAckLevel level,
@@ -126,7 +126,7 @@ record LabResults(
             implements Figures {}
 
     /** The answered and the failed calls in each bin, for one member and one setting. */
-    record Answers(int node, ConsistencyOrAckLevel level, List<Point> answered, List<Point> failed) {}
+    record Responses(int node, ConsistencyOrAckLevel level, List<Point> answered, List<Point> failed) {}
 
     record Latency(List<Point> median, List<Point> p99) {}
 
@@ -140,14 +140,14 @@ record LabResults(
     record Losses(List<Point> kept, List<Point> lost) {}
 
     /**
-     * Compares the staleness bounds that the answers reported (proven) with their measured (true) staleness.
+     * Compares the staleness bounds that the responses reported (proven) with their measured (true) staleness.
      *
-     * @param compared the number of answers that had a bound
-     * @param violations answers that were staler than their bound
-     * @param unproven answers without a bound
-     * @param stalestUnprovenMillis the highest true staleness of an answer without a bound
+     * @param compared the number of responses that had a bound
+     * @param violations responses that were staler than their bound
+     * @param unproven responses without a bound
+     * @param stalestUnprovenMillis the highest true staleness of a response without a bound
      * @param smallestMarginMillis the smallest difference between proven and true staleness
-     * @param pairs the true (x) and proven (y) staleness of each answer, in milliseconds
+     * @param pairs the true (x) and proven (y) staleness of each response, in milliseconds
      */
     record Proof(
             int compared,

@@ -131,8 +131,8 @@ final class OpenLoopLoadGenerator implements AutoCloseable {
         }
 
         @Override
-        public void onNext(A answer) {
-            note(System.nanoTime(), CallSample.Result.ANSWERED, headerOf.apply(answer));
+        public void onNext(A response) {
+            note(System.nanoTime(), CallSample.Result.ANSWERED, headerOf.apply(response));
         }
 
         @Override

@@ -8,7 +8,7 @@ import java.util.List;
 final class PageExplanations {
     static final String TRADE_OFF =
             "Replication keeps a copy of the data on each member, so any member can answer alone,"
-                    + " but its copy may be old. Synchronisation makes a member agree with a majority first, so the answer is"
+                    + " but its copy may be old. Synchronisation makes a member agree with a majority first, so the response is"
                     + " current, but it takes longer and fails without that majority. Each call chooses a level between the two.";
 
     static final List<Term> TERMS = List.of(
@@ -24,22 +24,22 @@ final class PageExplanations {
             new Term("revision", "A counter that each write increases. Every read reports the revision that it saw."),
             new Term(
                     "true staleness",
-                    "The age of the oldest acknowledged write that an answer misses; 0 if it misses none."),
+                    "The age of the oldest acknowledged write that a response misses; 0 if it misses none."),
             new Term(
                     "proven staleness",
-                    "The limit on its staleness that an answer itself reports. True staleness must not exceed it."),
+                    "The limit on its staleness that a response itself reports. True staleness must not exceed it."),
             new Term("transaction", "A write that happens only if the data is still as the client read it."),
             new Term("median, p99", "Half of the answered calls took at most the median, and 99 % at most the p99."),
             new Term("–", "There was nothing to measure."));
 
     static final List<String> METHOD = List.of(
-            "All times come from the clock of the one process that sent every request and recorded every answer.",
+            "All times come from the clock of the one process that sent every request and recorded every response.",
             "Clients send at fixed times, whether or not they were answered. Latency is the time from sending a request"
-                    + " to receiving its answer, and counts only calls that were answered within a second.",
+                    + " to receiving its response, and counts only calls that were answered within a second.",
             "True staleness is taken when the read is sent. Acknowledgements are recorded on arrival, so it may be too low"
                     + " by their time on the network. Writes with ack=accepted have no revision and do not count.",
             "A session client writes at the next member with ack=quorum, and then asks its own member for that revision.",
-            "A promise is broken if an answer is staler than its level allows, or than it proved.",
+            "A promise is broken if a response is staler than its level allows, or than it proved.",
             "A call is in the minority if it went to the partitioned member, and its whole second lay within the partition.",
             "A call counts as under faults if it overlaps a fault or the two seconds after it.");
 
@@ -52,7 +52,7 @@ final class PageExplanations {
         rows.add(List.of(
                 "level",
                 "choose it for",
-                reads ? "the answer has" : "acknowledged when",
+                reads ? "the response has" : "acknowledged when",
                 "median, no fault",
                 "answered in the minority",
                 reads ? "stalest" : "lost"));
@@ -78,7 +78,7 @@ final class PageExplanations {
 
     private static String use(ConsistencyOrAckLevel level) {
         return switch (level) {
-            case STALE -> "caches and catalogues, where an old answer is better than none";
+            case STALE -> "caches and catalogues, where an old response is better than none";
             case BOUNDED -> "prices and feature flags, which may lag by a known time";
             case SESSION -> "users who must see their own changes";
             case LINEARIZABLE -> "locks, balances and other decisions (the default)";

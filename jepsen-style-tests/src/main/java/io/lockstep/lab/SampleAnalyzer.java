@@ -53,12 +53,12 @@ final class SampleAnalyzer {
     }
 
     private LabResults run(LabResults.RunMetadata metadata, LabResults.ShopFigures shop) {
-        List<LabResults.Answers> answers = new ArrayList<>();
+        List<LabResults.Responses> responses = new ArrayList<>();
         Map<ConsistencyOrAckLevel, LabResults.Latency> latency = new EnumMap<>(ConsistencyOrAckLevel.class);
         for (ConsistencyOrAckLevel level : ConsistencyOrAckLevel.values()) {
             latency.put(level, latency(level));
             for (int node = 1; node <= LabCluster.NODES; node++) {
-                answers.add(answers(node, level));
+                responses.add(responses(node, level));
             }
         }
         Map<Integer, LabResults.Staleness> stale = new TreeMap<>();
@@ -77,7 +77,7 @@ final class SampleAnalyzer {
                 share(samples.stream().filter(sample -> !hit(sample)).toList()),
                 ConsistencyOrAckLevel.reads().stream().map(this::reads).toList(),
                 ConsistencyOrAckLevel.writes().stream().map(this::writes).toList(),
-                answers,
+                responses,
                 latency,
                 stale,
                 losses,
@@ -137,7 +137,7 @@ final class SampleAnalyzer {
                 (int) answered.stream().filter(this::isBroken).count());
     }
 
-    /** Whether the answer is staler than the read allowed, or than the answer claimed. */
+    /** Whether the response is staler than the read allowed, or than the response claimed. */
     private boolean isBroken(CallSample read) {
         long trueNanos = trueNanos(read);
         boolean staler = read.provenMillis() != CallSample.UNPROVEN && trueNanos > nanos(read.provenMillis());
@@ -235,10 +235,10 @@ final class SampleAnalyzer {
         return points;
     }
 
-    private LabResults.Answers answers(int node, ConsistencyOrAckLevel level) {
+    private LabResults.Responses responses(int node, ConsistencyOrAckLevel level) {
         List<CallSample> mine =
                 of(level).stream().filter(sample -> sample.node() == node).toList();
-        return new LabResults.Answers(
+        return new LabResults.Responses(
                 node,
                 level,
                 series(mine, 1, bin -> share(bin).answered()),

@@ -41,7 +41,7 @@ final class RunCommandTest {
     }
 
     @Test
-    void defaultFaults_loseAnswers_andKillOnlyAService() {
+    void defaultFaults_loseResponses_andKillOnlyAService() {
         assertThat(parse("run", "--copies=2", "--", "true").test().faults())
                 .contains(FaultKind.LOST_ANSWER, FaultKind.LAGGING_MEMBER, FaultKind.NO_MAJORITY)
                 .doesNotContain(FaultKind.KILL_COPY);

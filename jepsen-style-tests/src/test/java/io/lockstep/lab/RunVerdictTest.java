@@ -38,7 +38,7 @@ final class RunVerdictTest {
     }
 
     @Test
-    void run_withAllFaultsAndAnswers_passesAndSaysWhatToChoose() {
+    void run_withAllFaultsAndResponses_passesAndSaysWhatToChoose() {
         assertThat(RunVerdict.of(run()).passed()).isTrue();
         assertThat(text())
                 .contains("What to choose", "Terms", "was cut off", "was killed")
@@ -62,7 +62,7 @@ final class RunVerdictTest {
     }
 
     @Test
-    void run_withoutAnswers_failsAndInventsNoFigures() {
+    void run_withoutResponses_failsAndInventsNoFigures() {
         samples.replaceAll(sample -> call(sample.level(), 1, CallSample.Result.TIMED_OUT));
         assertThat(text())
                 .doesNotContain("0.0 ms", "NaN", "0 of 0", "none of them")

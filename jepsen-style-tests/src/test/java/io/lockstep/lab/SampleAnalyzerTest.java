@@ -75,7 +75,7 @@ final class SampleAnalyzerTest {
     }
 
     @Test
-    void proof_answerStalerThanProven_isAViolation() {
+    void proof_responseStalerThanProven_isAViolation() {
         write(ConsistencyOrAckLevel.QUORUM, 0, 0, 100, 8);
         read(ConsistencyOrAckLevel.STALE, 1, 500, 7, 400);
         read(ConsistencyOrAckLevel.STALE, 1, 500, 7, 399);
@@ -151,7 +151,7 @@ final class SampleAnalyzerTest {
     }
 
     @Test
-    void answer_afterTheClientGaveUp_isNoAnswerToIt() {
+    void response_afterTheClientGaveUp_isNoResponseToIt() {
         samples.add(new CallSample(
                 ConsistencyOrAckLevel.STALE,
                 1,

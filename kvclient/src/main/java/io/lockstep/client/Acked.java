@@ -23,22 +23,22 @@ public record Acked(OptionalLong revision, List<Long> missing, List<String> miss
         missingSites = List.copyOf(missingSites);
     }
 
-    /** Converts the answer to a put. */
-    public static Acked of(PutResponse answer) {
-        return of(answer.getHeader());
+    /** Converts the response to a put. */
+    public static Acked of(PutResponse response) {
+        return of(response.getHeader());
     }
 
-    /** Converts the answer to a deletion. */
-    public static Acked of(DeleteRangeResponse answer) {
-        return of(answer.getHeader());
+    /** Converts the response to a deletion. */
+    public static Acked of(DeleteRangeResponse response) {
+        return of(response.getHeader());
     }
 
-    /** Converts the answer to a transaction. */
-    public static Acked of(TxnResponse answer) {
-        return of(answer.getHeader());
+    /** Converts the response to a transaction. */
+    public static Acked of(TxnResponse response) {
+        return of(response.getHeader());
     }
 
-    /** Converts the header of any answer. */
+    /** Converts the header of any response. */
     public static Acked of(ResponseHeader header) {
         boolean accepted = header.hasRevisionKnown() && !header.getRevisionKnown();
         return new Acked(

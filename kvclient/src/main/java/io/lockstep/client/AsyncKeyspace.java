@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeResponse;
+import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.internal.backend.KeyPrefix;
@@ -12,6 +13,7 @@ import io.lockstep.client.internal.backend.KeyspaceBackend;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.ResultDelivery;
 import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.call.ValueDecoder;
 import io.lockstep.client.internal.call.ValueEncoder;
 import io.lockstep.client.internal.conflict.AutoMergeResolver;
 import io.lockstep.client.internal.conflict.ConflictCalls;
@@ -19,12 +21,14 @@ import io.lockstep.client.internal.conflict.ConflictFeed;
 import io.lockstep.client.internal.keys.DirectKeyspaceBackend;
 import io.lockstep.client.internal.keys.KeyHistoryReader;
 import io.lockstep.client.internal.keys.LocalReplicaUpdater;
+import io.lockstep.client.internal.keys.PrefixChildrenScan;
 import io.lockstep.client.internal.keys.PrefixedKeyspaceBackend;
 import io.lockstep.client.internal.keys.RevisionAtTimeLookup;
 import io.lockstep.client.internal.lock.AcquireRequest;
 import io.lockstep.client.internal.lock.ElectionLeaderObserver;
 import io.lockstep.client.internal.lock.KeptAliveLease;
 import io.lockstep.client.internal.lock.LockQueueEntry;
+import io.lockstep.client.internal.lock.RegisteredKey;
 import io.lockstep.client.internal.once.CounterAddBatcher;
 import io.lockstep.client.internal.once.ExactlyOnceCommit;
 import io.lockstep.client.internal.once.IdempotencyKeyPrefixes;
@@ -128,13 +132,30 @@ public final class AsyncKeyspace {
     }
 
     private <A> CompletableFuture<A> read(RangeRequest request, Function<Found, A> form) {
-        return delivery.of(backend.range(request), answer -> form.apply(Found.of(answer)));
+        return delivery.of(backend.range(request), response -> form.apply(Found.of(response)));
     }
 
     /** See {@link Keyspace#list(String)}. */
     public CompletableFuture<Found> list(String prefix) {
         requireNonNull(prefix, "prefix");
         return read(prefix, GetOptions.DEFAULT.withPrefix());
+    }
+
+    /** See {@link Keyspace#children(String)}. */
+    public CompletableFuture<List<String>> children(String prefix) {
+        requireNonNull(prefix, "prefix");
+        return delivery.run(wanted -> {
+            List<ByteString> names =
+                    PrefixChildrenScan.list(caller, backend.prefix().name(prefix), revision -> {
+                        wanted.run();
+                        backend.observeRevision(revision);
+                    });
+            return names.stream()
+                    .map(backend.prefix()::removeFrom)
+                    .filter(name -> !name.isEmpty() && !IdempotencyKeyPrefixes.isIdempotencyPrefix(name))
+                    .map(ValueDecoder::childName)
+                    .toList();
+        });
     }
 
     /** See {@link Keyspace#scan(String, Consumer)}. */
@@ -276,7 +297,7 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#delete(String)}. */
     public CompletableFuture<Boolean> delete(String key) {
-        return delivery.of(backend.delete(KeyRange.single(key).toDeletion()), answer -> answer.getDeleted() > 0);
+        return delivery.of(backend.delete(KeyRange.single(key).toDeletion()), response -> response.getDeleted() > 0);
     }
 
     /** See {@link Keyspace#delete(KeyRange)}. */
@@ -381,6 +402,23 @@ public final class AsyncKeyspace {
     public CompletableFuture<Lease> openLease(Duration ttl) {
         requireNonNull(ttl, "ttl");
         return delivery.of(KeptAliveLease.open(caller, parts.keepAliveLoop(), ttl), Lease::new, KeptAliveLease::revoke);
+    }
+
+    /** See {@link Keyspace#register(String, String, Duration)}. */
+    public CompletableFuture<Registration> register(String key, String value, Duration ttl) {
+        requireNonNull(key, "key");
+        requireNonNull(value, "value");
+        Duration wholeTtl = Duration.ofSeconds(PutOptions.ttlSeconds(requireNonNull(ttl, "ttl")));
+        PutRequest put = PutOptions.DEFAULT.toRequest(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value));
+        RegisteredKey registered = new RegisteredKey(
+                caller, parts.keepAliveLoop(), backend.prefix().addTo(put), wholeTtl);
+        return delivery.of(
+                registered.start(),
+                written -> {
+                    backend.observeRevision(written.getHeader().getRevision());
+                    return registered;
+                },
+                _ -> registered.stop());
     }
 
     /** See {@link Keyspace#mutex(String)}. The methods of the mutex block. */

@@ -66,7 +66,7 @@ public final class Auth {
 
     /** Returns whether auth is on, and the revision of users and roles. */
     public CompletableFuture<AuthStatusResponse> status() {
-        return look(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
+        return query(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
     }
 
     /** Adds a user without roles. Fails if the name is in use. */
@@ -139,14 +139,14 @@ public final class Auth {
     /** Returns the roles of a user. Users may ask this about themselves. */
     public CompletableFuture<AuthUserGetResponse> userGet(String user) {
         requireNonNull(user, "user");
-        return look(
+        return query(
                 AuthGrpc.getUserGetMethod(),
                 AuthUserGetRequest.newBuilder().setName(user).build());
     }
 
     /** Lists the names of all users. */
     public CompletableFuture<AuthUserListResponse> userList() {
-        return look(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
+        return query(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
     }
 
     /** Adds a role without permissions. Fails if the name is in use. */
@@ -196,21 +196,21 @@ public final class Auth {
     /** Returns the permissions of a role. Users may ask this about their own roles. */
     public CompletableFuture<AuthRoleGetResponse> roleGet(String role) {
         requireNonNull(role, "role");
-        return look(
+        return query(
                 AuthGrpc.getRoleGetMethod(),
                 AuthRoleGetRequest.newBuilder().setRole(role).build());
     }
 
     /** Lists the names of all roles. */
     public CompletableFuture<AuthRoleListResponse> roleList() {
-        return look(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
+        return query(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
     }
 
     private <Q extends Message, A> CompletableFuture<A> change(MethodDescriptor<Q, A> method, Q request) {
         return caller.forUser(caller.write(method, request));
     }
 
-    private <Q extends Message, A> CompletableFuture<A> look(MethodDescriptor<Q, A> method, Q request) {
+    private <Q extends Message, A> CompletableFuture<A> query(MethodDescriptor<Q, A> method, Q request) {
         return caller.forUser(caller.read(method, request));
     }
 }

@@ -75,7 +75,7 @@ public abstract sealed class ClientException extends RuntimeException permits De
 
     /**
      * Returns the endpoint whose failure this exception reports, as {@code host:port}. For an unknown outcome, that is
-     * the last endpoint tried. Among definite failures, a server's answer is preferred to a lost connection, and a lost
+     * the last endpoint tried. Among definite failures, a server's response is preferred to a lost connection, and a lost
      * connection to a refused connection. Among equals, the newest is reported.
      */
     public String endpoint() {

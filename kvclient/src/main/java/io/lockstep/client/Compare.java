@@ -9,7 +9,9 @@ import io.lockstep.api.Compare.CompareTarget;
 import io.lockstep.client.internal.backend.KeyPrefix;
 import io.lockstep.client.internal.call.ValueEncoder;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -157,6 +159,22 @@ public final class Compare {
 
     List<io.lockstep.api.Compare> toMessages(KeyPrefix prefix) {
         return whole ? messages : messages.stream().map(prefix::addTo).toList();
+    }
+
+    /** Names what is compared, but not with what, like {@code value of jobs/1}. */
+    @Override
+    public String toString() {
+        return messages.stream()
+                .map(each -> name(each.getTarget()) + " of " + Op.describe(each.getKey(), each.getRangeEnd()))
+                .collect(Collectors.joining(" and "));
+    }
+
+    private static String name(CompareTarget target) {
+        return switch (target) {
+            case CREATE -> "createRevision";
+            case MOD -> "modRevision";
+            case VALUE, VERSION, LEASE, UNRECOGNIZED -> target.name().toLowerCase(Locale.ROOT);
+        };
     }
 
     /** The left side of a comparison of values. The order is that of unsigned bytes. */

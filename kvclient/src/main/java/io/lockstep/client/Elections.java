@@ -38,15 +38,15 @@ public final class Elections {
         return caller.forUser(caller.read(
                         ElectionGrpc.getLeaderMethod(),
                         LeaderRequest.newBuilder().setName(name).build())
-                .handle((answer, failure) -> {
+                .handle((response, failure) -> {
                     if (failure == null) {
-                        return CompletableFuture.completedFuture(Optional.of(answer.getKv()));
+                        return CompletableFuture.completedFuture(Optional.of(response.getKv()));
                     }
                     return NOBODY.equals(failure.getMessage())
                             ? CompletableFuture.completedFuture(Optional.<KeyValue>empty())
                             : CompletableFuture.<Optional<KeyValue>>failedFuture(failure);
                 })
-                .thenCompose(answer -> answer));
+                .thenCompose(response -> response));
     }
 
     /**

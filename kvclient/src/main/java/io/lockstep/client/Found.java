@@ -20,17 +20,17 @@ public record Found(List<KeyValue> keyValues, long count, Served served) impleme
         keyValues = List.copyOf(keyValues);
     }
 
-    /** Converts the answer to a read. */
-    public static Found of(RangeResponse answer) {
-        return of(answer, answer.getHeader());
+    /** Converts the response to a read. */
+    public static Found of(RangeResponse response) {
+        return of(response, response.getHeader());
     }
 
-    static Found of(RangeResponse answer, ResponseHeader header) {
-        List<KeyValue> shown = answer.getKvsList().stream()
+    static Found of(RangeResponse response, ResponseHeader header) {
+        List<KeyValue> shown = response.getKvsList().stream()
                 .filter(each -> !IdempotencyKeyPrefixes.isIdempotencyKey(each.getKey()))
                 .map(KeyValue::of)
                 .toList();
-        return new Found(shown, answer.getCount() - (answer.getKvsCount() - shown.size()), Served.of(header));
+        return new Found(shown, response.getCount() - (response.getKvsCount() - shown.size()), Served.of(header));
     }
 
     /** Returns the first key, which is the only one unless a range was read. It is empty if nothing was found. */

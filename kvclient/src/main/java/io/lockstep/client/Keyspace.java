@@ -101,6 +101,18 @@ public final class Keyspace {
     }
 
     /**
+     * Lists the children of a prefix, treating {@code /} as a folder separator, as {@code kv ls} does. For the keys
+     * {@code app/a}, {@code app/b/1} and {@code app/b/2}, the children of {@code app/} are {@code app/a} and
+     * {@code app/b/}. A large folder is skipped, so it costs no more than a small one.
+     *
+     * <p>The names are sorted, linearizable and as of one revision. They must be UTF-8, and fit into this process's
+     * memory. The client's timeout applies to each page of a long list.
+     */
+    public List<String> children(String prefix) {
+        return await(keys -> keys.children(prefix));
+    }
+
+    /**
      * Passes all keys with this prefix to the action, linearizably: see {@link #scan(String, GetOptions, Consumer)}.
      */
     public Served scan(String prefix, Consumer<KeyValue> action) {
@@ -334,6 +346,22 @@ public final class Keyspace {
         return await(keys -> keys.openLease(ttl));
     }
 
+    /**
+     * Writes a key that exists for as long as this process does, such as the address of a service. The client attaches
+     * the key to a lease, renews that lease, and reads the key once a second. If the lease was lost, or the key was
+     * deleted or changed, it writes the key again. Closing the registration or the client deletes the key.
+     *
+     * <p>This call overwrites an existing key, and returns when the key is written. If it throws, nothing stays
+     * registered. If somebody later attaches the key to another lease, the client waits until that key is gone. If the
+     * cluster refuses a later write, the client keeps trying, and passes the failure once to the uncaught exception
+     * handler of a client thread.
+     *
+     * @param ttl how long the key outlives this process; rounded up to whole seconds, and to the cluster's minimum
+     */
+    public Registration register(String key, String value, Duration ttl) {
+        return await(keys -> keys.register(key, value, ttl));
+    }
+
     /** Returns a re-entrant lock whose lease the client manages. This sends no request. */
     @CheckReturnValue
     public Mutex mutex(String name) {
@@ -534,7 +562,7 @@ public final class Keyspace {
      * across the promotion of a standby. The transaction must not delete a range that contains idempotency keys.
      *
      * @throws IllegalArgumentException if a read stands between two writes, or in a nested transaction. The client
-     * could not reproduce such a read after a lost answer
+     * could not reproduce such a read after a lost response
      * @throws UnknownOutcome if the cluster was unreachable for minutes, or the reads could not be reproduced
      */
     public TxnResult commitOnce(Txn txn) {

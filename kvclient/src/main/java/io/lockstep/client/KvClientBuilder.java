@@ -149,7 +149,7 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Sets how often a connection with calls in flight is pinged, and how long the answer may take. The default is 10
+     * Sets how often a connection with calls in flight is pinged, and how long the response may take. The default is 10
      * s. In any case, watches leave a silent member after about 4 s, and reads and numbered writes after about 0.4 s.
      * Zero turns all these checks off.
      */

@@ -65,6 +65,12 @@ public final class Lease implements AutoCloseable {
         BlockingCallAdapter.awaitRelease(kept.revoke());
     }
 
+    /** Returns the id in hexadecimal, as {@code kv} shows it, the TTL, and whether the lease is alive. */
+    @Override
+    public String toString() {
+        return "Lease[id=" + Long.toHexString(id()) + ", ttl=" + ttl().toSeconds() + " s, alive=" + isAlive() + "]";
+    }
+
     KeptAliveLease kept() {
         return kept;
     }

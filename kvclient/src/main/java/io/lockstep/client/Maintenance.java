@@ -53,7 +53,7 @@ public final class Maintenance {
         return caller.forUser(caller.read(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
     }
 
-    /** Clears an alarm. The answer contains the alarm if it had been raised before this call. */
+    /** Clears an alarm. The response contains the alarm if it had been raised before this call. */
     public CompletableFuture<AlarmResponse> disarm(AlarmMember alarm) {
         AlarmRequest request = AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.DEACTIVATE)

@@ -241,6 +241,12 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
         return gate;
     }
 
+    /** Returns the name, and whether any thread of this client holds the lock. This sends no request. */
+    @Override
+    public String toString() {
+        return "Mutex[name=" + name + ", heldByThisClient=" + parts.mutexTable().isHeld(stored) + "]";
+    }
+
     /** Always throws {@link UnsupportedOperationException}. */
     @Override
     public Condition newCondition() {

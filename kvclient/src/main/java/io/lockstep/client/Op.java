@@ -11,6 +11,7 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.client.internal.backend.KeyPrefix;
 import io.lockstep.client.internal.call.ValueEncoder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** One operation of a transaction, also called a step. */
 @CheckReturnValue
@@ -18,7 +19,11 @@ public final class Op {
     /** Builds the operation for a keyspace with the given prefix. */
     private final Function<KeyPrefix, RequestOp> message;
 
-    private Op(Function<KeyPrefix, RequestOp> message) {
+    /** Does not use {@code message}, because building a nested transaction counts as using it, and may throw. */
+    private final Supplier<String> description;
+
+    private Op(Supplier<String> description, Function<KeyPrefix, RequestOp> message) {
+        this.description = description;
         this.message = message;
     }
 
@@ -35,8 +40,11 @@ public final class Op {
                     "a put in a transaction can't have a TTL: grant a lease, and attach the key to it");
         }
         refuseIgnored(request.getAck());
-        return new Op(prefix ->
-                RequestOp.newBuilder().setRequestPut(prefix.addTo(request)).build());
+        return new Op(
+                () -> "put " + key.toStringUtf8(),
+                prefix -> RequestOp.newBuilder()
+                        .setRequestPut(prefix.addTo(request))
+                        .build());
     }
 
     /** Writes the key. */
@@ -70,8 +78,11 @@ public final class Op {
      */
     public static Op get(ByteString key, GetOptions options) {
         RangeRequest request = options.toRequest(key);
-        return new Op(prefix ->
-                RequestOp.newBuilder().setRequestRange(prefix.addTo(request)).build());
+        return new Op(
+                () -> "get " + describe(key, request.getRangeEnd()),
+                prefix -> RequestOp.newBuilder()
+                        .setRequestRange(prefix.addTo(request))
+                        .build());
     }
 
     /** Reads the key. */
@@ -106,17 +117,22 @@ public final class Op {
     /** Deletes all keys of the range. */
     public static Op delete(KeyRange range) {
         DeleteRangeRequest request = range.toDeletion();
-        return new Op(prefix -> RequestOp.newBuilder()
-                .setRequestDeleteRange(prefix.addTo(request))
-                .build());
+        return new Op(
+                () -> "delete " + describe(range.key(), range.end()),
+                prefix -> RequestOp.newBuilder()
+                        .setRequestDeleteRange(prefix.addTo(request))
+                        .build());
     }
 
     /** Runs a nested transaction, at the revision of the outer one. It can't wait for all members or sites. */
     public static Op txn(Txn txn) {
         requireNonNull(txn, "txn");
         refuseIgnored(txn.wireAck());
-        return new Op(prefix ->
-                RequestOp.newBuilder().setRequestTxn(txn.toRequest(prefix)).build());
+        return new Op(
+                () -> "a nested transaction",
+                prefix -> RequestOp.newBuilder()
+                        .setRequestTxn(txn.toRequest(prefix))
+                        .build());
     }
 
     private static void refuseIgnored(io.lockstep.api.Ack ack) {
@@ -129,10 +145,20 @@ public final class Op {
     /** Returns the operation with this prefix added to its keys. No keyspace adds a further prefix. */
     Op in(KeyPrefix prefix) {
         RequestOp stored = toMessage(prefix);
-        return new Op(other -> stored);
+        return new Op(description, other -> stored);
     }
 
     RequestOp toMessage(KeyPrefix prefix) {
         return message.apply(prefix);
+    }
+
+    /** Names the operation and its key, but no value, like {@code put jobs/1}. A range is its first key and three dots. */
+    @Override
+    public String toString() {
+        return description.get();
+    }
+
+    static String describe(ByteString key, ByteString rangeEnd) {
+        return key.toStringUtf8() + (rangeEnd.isEmpty() ? "" : "...");
     }
 }

@@ -19,7 +19,7 @@ public final class PutOptions {
         this.template = template;
     }
 
-    /** Asks for the previous value. Only the answer of {@link RawCalls#put} has it. */
+    /** Asks for the previous value. Only the response of {@link RawCalls#put} has it. */
     public PutOptions previous() {
         return new PutOptions(template.toBuilder().setPrevKv(true).build());
     }

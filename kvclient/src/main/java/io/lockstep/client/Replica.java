@@ -113,6 +113,12 @@ public final class Replica implements AutoCloseable {
         return updater.failure();
     }
 
+    /** Returns the prefix and the revision, but none of the keys. */
+    @Override
+    public String toString() {
+        return "Replica[prefix=" + updater.prefix() + ", revision=" + revision() + "]";
+    }
+
     /** Stops the updates and the notifications. The copy can still be read. */
     @Override
     public void close() {

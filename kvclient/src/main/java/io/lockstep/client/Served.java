@@ -33,17 +33,17 @@ public record Served(Path path, Optional<Duration> staleness, long member, long 
         REVISION
     }
 
-    /** Converts the answer to a read. */
-    public static Served of(RangeResponse answer) {
-        return of(answer.getHeader());
+    /** Converts the response to a read. */
+    public static Served of(RangeResponse response) {
+        return of(response.getHeader());
     }
 
-    /** Converts the answer to a transaction that only read. */
-    public static Served of(TxnResponse answer) {
-        return of(answer.getHeader());
+    /** Converts the response to a transaction that only read. */
+    public static Served of(TxnResponse response) {
+        return of(response.getHeader());
     }
 
-    /** Converts the header of any answer. */
+    /** Converts the header of any response. */
     public static Served of(ResponseHeader header) {
         Path path = switch (header.getServed()) {
             case READ_PATH_LINEARIZABLE -> Path.LINEARIZABLE;

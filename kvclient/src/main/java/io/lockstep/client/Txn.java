@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.client.internal.backend.KeyPrefix;
 import java.util.List;
@@ -24,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 @CheckReturnValue
 public final class Txn {
+    private static final int SHOWN_PER_LIST = 8;
+
     private final List<Compare> conditions;
     private final List<Op> success;
     private final List<Op> failure;
@@ -49,7 +50,13 @@ public final class Txn {
     /** Starts a transaction whose conditions must all hold. Without any, the steps of {@code then} always run. */
     public static Txn when(Compare... conditions) {
         requireNonNull(conditions, "conditions");
-        return new Txn(List.of(conditions), List.of(), List.of(), TxnRequest.getDefaultInstance());
+        return when(List.of(conditions));
+    }
+
+    /** Like {@link #when(Compare...)}, for a list, which is copied. */
+    public static Txn when(List<Compare> conditions) {
+        requireNonNull(conditions, "conditions");
+        return new Txn(List.copyOf(conditions), List.of(), List.of(), TxnRequest.getDefaultInstance());
     }
 
     /** Returns a transaction without conditions. */
@@ -57,14 +64,31 @@ public final class Txn {
         return when().then(steps);
     }
 
+    /** Like {@link #of(Op...)}, for a list, which is copied. */
+    public static Txn of(List<Op> steps) {
+        return when().then(steps);
+    }
+
     /** Adds steps for when the conditions hold. They run in this order and see each other's changes. */
     public Txn then(Op... steps) {
+        requireNonNull(steps, "steps");
+        return then(List.of(steps));
+    }
+
+    /** Like {@link #then(Op...)}, for a list, which is copied. */
+    public Txn then(List<Op> steps) {
         requireNonNull(steps, "steps");
         return extend(new Txn(conditions, joined(success, steps), failure, settings));
     }
 
     /** Adds steps for when a condition does not hold. */
     public Txn otherwise(Op... steps) {
+        requireNonNull(steps, "steps");
+        return otherwise(List.of(steps));
+    }
+
+    /** Like {@link #otherwise(Op...)}, for a list, which is copied. */
+    public Txn otherwise(List<Op> steps) {
         requireNonNull(steps, "steps");
         return extend(new Txn(conditions, success, joined(failure, steps), settings));
     }
@@ -89,24 +113,14 @@ public final class Txn {
                     .findFirst()
                     .ifPresent(dropped -> {
                         throw new IllegalStateException("the transaction lacks a step that was added to it ("
-                                + describe(dropped.toMessage(KeyPrefix.NONE))
+                                + dropped
                                 + "): then() and otherwise() return a new Txn, so write txn = txn.then(...)");
                     });
         }
     }
 
-    private static String describe(RequestOp step) {
-        return switch (step.getRequestCase()) {
-            case REQUEST_PUT -> "put " + step.getRequestPut().getKey().toStringUtf8();
-            case REQUEST_RANGE -> "get " + step.getRequestRange().getKey().toStringUtf8();
-            case REQUEST_DELETE_RANGE ->
-                "delete " + step.getRequestDeleteRange().getKey().toStringUtf8();
-            case REQUEST_TXN, REQUEST_NOT_SET -> "a nested transaction";
-        };
-    }
-
-    private static List<Op> joined(List<Op> first, Op... more) {
-        return Stream.concat(first.stream(), List.of(more).stream()).toList();
+    private static List<Op> joined(List<Op> first, List<Op> more) {
+        return Stream.concat(first.stream(), List.copyOf(more).stream()).toList();
     }
 
     /** Sets the consistency of a read-only transaction. A transaction that may write allows only the default. */
@@ -129,6 +143,21 @@ public final class Txn {
                 success,
                 failure,
                 settings.toBuilder().setAck(ack.wire()).build());
+    }
+
+    /**
+     * Names the keys of the first conditions and steps, but no values, like {@code Txn[when=[value of a], then=[put a],
+     * otherwise=[]]}.
+     */
+    @Override
+    public String toString() {
+        return "Txn[when=" + abridged(conditions) + ", then=" + abridged(success) + ", otherwise=" + abridged(failure)
+                + "]";
+    }
+
+    private static String abridged(List<?> all) {
+        int more = all.size() - SHOWN_PER_LIST;
+        return more <= 0 ? all.toString() : all.subList(0, SHOWN_PER_LIST) + " and " + more + " more";
     }
 
     io.lockstep.api.Ack wireAck() {

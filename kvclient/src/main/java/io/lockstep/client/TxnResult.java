@@ -17,15 +17,16 @@ public record TxnResult(boolean succeeded, List<Found> reads, Acked acked) {
         reads = List.copyOf(reads);
     }
 
-    /** Converts the answer to a transaction. */
-    public static TxnResult of(TxnResponse answer) {
-        List<Found> reads =
-                reads(answer).map(read -> Found.of(read, answer.getHeader())).toList();
-        return new TxnResult(answer.getSucceeded(), reads, Acked.of(answer));
+    /** Converts the response to a transaction. */
+    public static TxnResult of(TxnResponse response) {
+        List<Found> reads = reads(response)
+                .map(read -> Found.of(read, response.getHeader()))
+                .toList();
+        return new TxnResult(response.getSucceeded(), reads, Acked.of(response));
     }
 
-    private static Stream<RangeResponse> reads(TxnResponse answer) {
-        return answer.getResponsesList().stream().flatMap(step -> switch (step.getResponseCase()) {
+    private static Stream<RangeResponse> reads(TxnResponse response) {
+        return response.getResponsesList().stream().flatMap(step -> switch (step.getResponseCase()) {
             case RESPONSE_RANGE -> Stream.of(step.getResponseRange());
             case RESPONSE_TXN -> reads(step.getResponseTxn());
             case RESPONSE_PUT, RESPONSE_DELETE_RANGE, RESPONSE_NOT_SET -> Stream.empty();

@@ -5,8 +5,8 @@ import io.lockstep.client.internal.call.AttemptFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write was sent, but no final answer arrived: it may have happened, or may still happen. A numbered write ends this
- * way only if its retries got no answer either; a plain write is never retried. Before you retry it, read the key to
+ * A write was sent, but no final response arrived: it may have happened, or may still happen. A numbered write ends this
+ * way only if its retries got no response either; a plain write is never retried. Before you retry it, read the key to
  * see from its mod revision whether it was written, or make the write conditional.
  */
 public final class UnknownOutcome extends ClientException {

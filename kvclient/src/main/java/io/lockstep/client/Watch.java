@@ -16,7 +16,7 @@ public final class Watch implements AutoCloseable {
 
     /**
      * Asks up to which revision the watch has delivered all changes, without blocking. If it is up to date, the
-     * listener gets an answer without events. Otherwise, and while the watch is not connected, there is no answer: ask
+     * listener gets a response without events. Otherwise, and while the watch is not connected, there is no response: ask
      * again.
      */
     public void askProgress() {

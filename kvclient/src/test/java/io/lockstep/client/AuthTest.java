@@ -216,13 +216,13 @@ class AuthTest {
     private static WatchListener tells(BlockingQueue<String> told) {
         return new WatchListener() {
             @Override
-            public void onAnswer(WatchResponse answer) {
-                answer.getEventsList()
+            public void onAnswer(WatchResponse response) {
+                response.getEventsList()
                         .forEach(event -> told.add(event.getKv().getValue().toStringUtf8()));
             }
 
             @Override
-            public void onCompacted(WatchResponse answer) {
+            public void onCompacted(WatchResponse response) {
                 told.add("compacted");
             }
 

@@ -185,7 +185,7 @@ class ClientRecipesTest extends OnThreeNodes {
 
     @Test
     void party_whoseRequestsComeOnceMoreAfterItHasLeft_staysOutside() {
-        LostAnswers lost = new LostAnswers();
+        LostResponses lost = new LostResponses();
         try (KvClient unlucky = KvClient.builder()
                         .endpoints(cluster.endpoints().toArray(String[]::new))
                         .interceptors(lost)

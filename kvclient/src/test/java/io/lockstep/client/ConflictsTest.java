@@ -216,7 +216,7 @@ final class ConflictsTest {
                     .indexOf(client.caller().balancer().current().endpoint());
             cluster.stop(asked);
             try {
-                // The cut and the heal need no answer from site a, which may be electing a leader.
+                // The cut and the heal need no response from site a, which may be electing a leader.
                 whileCut(CLIENTS.subList(1, 3), () -> {
                     b.put("new", "b");
                     c.put("new", "c");
@@ -329,7 +329,7 @@ final class ConflictsTest {
         assertThat(lost.sent).hasValueGreaterThanOrEqualTo(2);
     }
 
-    /** Loses the answer to each resolution. The first resolution also has no effect, since it misses its key. */
+    /** Loses the response to each resolution. The first resolution also has no effect, since it misses its key. */
     private static final class LostResolutions implements ClientInterceptor {
         final AtomicInteger sent = new AtomicInteger();
 
@@ -343,11 +343,11 @@ final class ConflictsTest {
                 @Override
                 @SuppressWarnings("unchecked")
                 public void sendMessage(Q request) {
-                    var astray = ((ResolveRequest) request)
+                    var forAnotherKey = ((ResolveRequest) request)
                             .toBuilder()
                                     .setKey(ByteString.copyFromUtf8(SHARED + "astray"))
                                     .build();
-                    super.sendMessage(sent.incrementAndGet() == 1 ? (Q) astray : request);
+                    super.sendMessage(sent.incrementAndGet() == 1 ? (Q) forAnotherKey : request);
                 }
 
                 @Override

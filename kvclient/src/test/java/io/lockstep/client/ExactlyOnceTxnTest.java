@@ -10,12 +10,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Counters and queues over a connection that loses answers, and delivers requests again later. */
+/** Counters and queues over a connection that loses responses, and delivers requests again later. */
 @Tag("full")
 class ExactlyOnceTxnTest extends OnThreeNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final LostAnswers connection = new LostAnswers();
+    private final LostResponses connection = new LostResponses();
     private final KvClient lossy;
 
     ExactlyOnceTxnTest(EmbeddedCluster cluster) {
@@ -32,7 +32,7 @@ class ExactlyOnceTxnTest extends OnThreeNodes {
     }
 
     @Test
-    void additions_whoseAnswersAreLost_happenOnce() {
+    void additions_whoseResponsesAreLost_happenOnce() {
         for (int i = 1; i <= 5; i++) {
             assertThat(lossy.keys().add("once", 10)).isEqualTo(10L * i);
             connection.repeatAll(client);
@@ -42,7 +42,7 @@ class ExactlyOnceTxnTest extends OnThreeNodes {
     }
 
     @Test
-    void items_whoseAnswersAreLost_areAddedTakenAndFinishedOnce() {
+    void items_whoseResponsesAreLost_areAddedTakenAndFinishedOnce() {
         WorkQueue queue = lossy.keys().queue("once");
         try (Lease lease = lossy.keys().openLease(Duration.ofSeconds(60))) {
             queue.add("a");

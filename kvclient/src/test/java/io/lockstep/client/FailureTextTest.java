@@ -114,7 +114,7 @@ final class FailureTextTest {
     }
 
     @Test
-    void connection_lostWhileAnAnswerIsAwaited_isNamed() {
+    void connection_lostWhileAResponseIsAwaited_isNamed() {
         try (KvClient client = builder(member.endpoint()).build()) {
             member.next(silenceAfterApplying());
             String endpoint = member.endpoint();

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** A member that fails as it is told: each failure is taken off the list for one call, and then it answers well. */
 final class FakeMember implements AutoCloseable {
     /** What happens to a call: whether the write is done, and what is answered; no status: nothing, ever. */
-    record Fault(boolean applied, @Nullable Status answer) {
+    record Fault(boolean applied, @Nullable Status response) {
         static Fault before(Status status) {
             return new Fault(false, status);
         }
@@ -54,10 +54,11 @@ final class FakeMember implements AutoCloseable {
 
     final AtomicInteger calls = new AtomicInteger();
     final AtomicInteger applied = new AtomicInteger();
-    /** Those of them that probes are not: reads of a key that is not one zero byte. */
+    /** The reads that are not probes. A probe counts a single key. */
     final AtomicInteger reads = new AtomicInteger();
 
     final AtomicInteger probes = new AtomicInteger();
+    final List<ByteString> probedKeys = new CopyOnWriteArrayList<>();
     /** Bytes of each put, in the order in which they came. */
     final List<Integer> putBytes = new CopyOnWriteArrayList<>();
 
@@ -79,7 +80,7 @@ final class FakeMember implements AutoCloseable {
     private volatile @Nullable String refusal;
 
     volatile long delayMillis;
-    volatile PutResponse putAnswer = PutResponse.getDefaultInstance();
+    volatile PutResponse putResponse = PutResponse.getDefaultInstance();
     volatile ResponseHeader header = ResponseHeader.getDefaultInstance();
     private final ScheduledExecutorService late = Executors.newSingleThreadScheduledExecutor();
     private static final ByteString PROBED = ByteString.copyFrom(new byte[1]);
@@ -139,8 +140,8 @@ final class FakeMember implements AutoCloseable {
         return held.size();
     }
 
-    private synchronized boolean holds(Runnable answer) {
-        return leaderless && held.add(answer);
+    private synchronized boolean holds(Runnable response) {
+        return leaderless && held.add(response);
     }
 
     private final class Admission implements ServerInterceptor {
@@ -157,7 +158,7 @@ final class FakeMember implements AutoCloseable {
         }
     }
 
-    /** Without this trailer, the client would take the answers for those of a proxy's cache. */
+    /** Without this trailer, the client would take the responses for those of a proxy's cache. */
     private static <Q, A> ServerCall<Q, A> withServedTrailer(ServerCall<Q, A> call) {
         return new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
             @Override
@@ -194,7 +195,11 @@ final class FakeMember implements AutoCloseable {
                     .setHeader(header.toBuilder().setRevision(Math.max(header.getRevision(), request.getMinRevision())))
                     .setCount(1)
                     .build();
-            if (request.getKey().equals(PROBED)) {
+            if (request.getKey().equals(PROBED)
+                    || (request.getCountOnly()
+                            && request.getSerializable()
+                            && request.getRangeEnd().isEmpty())) {
+                probedKeys.add(request.getKey());
                 probes.incrementAndGet();
                 late.schedule(() -> answerWell(observer, good), delayMillis, TimeUnit.MILLISECONDS);
                 return;
@@ -206,7 +211,7 @@ final class FakeMember implements AutoCloseable {
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> observer) {
             putBytes.add(request.getValue().size());
-            answer(true, observer, putAnswer);
+            answer(true, observer, putResponse);
         }
 
         @Override
@@ -243,8 +248,8 @@ final class FakeMember implements AutoCloseable {
                         },
                         delayMillis,
                         TimeUnit.MILLISECONDS);
-            } else if (fault.answer() != null) {
-                observer.onError(fault.answer().asRuntimeException());
+            } else if (fault.response() != null) {
+                observer.onError(fault.response().asRuntimeException());
             }
         }
     }

@@ -56,7 +56,8 @@ class FrozenMemberTest extends OnThreeNodes {
                         .elections()
                         .observe(
                                 ByteString.copyFromUtf8("vote"),
-                                answer -> heard.add(answer.getKv().getValue().toStringUtf8()))) {
+                                response ->
+                                        heard.add(response.getKv().getValue().toStringUtf8()))) {
             writer.keys().put("vote/1", "Ada");
 
             assertThat(heard.take()).isEqualTo("Ada");

@@ -104,7 +104,7 @@ final class KvClientTest {
     }
 
     @Test
-    void write_noAnswerByTheDeadline_isUnknown() {
+    void write_noResponseByTheDeadline_isUnknown() {
         try (FakeMember one = new FakeMember();
                 KvClient client = builder(one.endpoint()).build()) {
             client.keys().read("connected from here on");

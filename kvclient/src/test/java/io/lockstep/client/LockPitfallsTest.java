@@ -204,13 +204,13 @@ final class LockPitfallsTest extends WithCompetingClients {
         assertThat(keys.get("left")).isPresent();
     }
 
-    private static FailedAnswers lostGrants(int count) {
-        return new FailedAnswers(LeaseGrpc.getLeaseGrantMethod(), Status.UNAVAILABLE.withDescription("lost"), count);
+    private static FailedResponses lostGrants(int count) {
+        return new FailedResponses(LeaseGrpc.getLeaseGrantMethod(), Status.UNAVAILABLE.withDescription("lost"), count);
     }
 
     @Test
-    void openLease_whoseAnswerIsLost_isRepeated() {
-        FailedAnswers first = lostGrants(1);
+    void openLease_whoseResponseIsLost_isRepeated() {
+        FailedResponses first = lostGrants(1);
 
         assertThat(connect(builder -> builder.interceptors(first))
                         .keys()

@@ -69,6 +69,19 @@ final class NearestTest {
     }
 
     @Test
+    void probes_countOnlyAKeyThatTheUserReads_soThatNoneIsDenied() {
+        try (FakeMember far = new FakeMember();
+                FakeMember near = new FakeMember();
+                KvClient client = client(far.endpoint(), near.endpoint())) {
+            far.delayMillis = 60;
+
+            awaitReadsAt(near, client, Consistency.stale());
+
+            assertThat(near.probedKeys).containsOnly(KEY);
+        }
+    }
+
+    @Test
     void read_linearizable_staysWithTheFirst() {
         try (FakeMember far = new FakeMember();
                 FakeMember near = new FakeMember();

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NumberedWritesTest extends OnThreeNodes {
     private final AtomicInteger batches = new AtomicInteger();
 
-    /** Runs instead of the answer to every second batch, which is lost. */
+    /** Runs instead of the response to every second batch, which is lost. */
     private volatile Runnable whileLost = () -> {};
 
     private final KvClient lossy;
@@ -98,7 +98,7 @@ class NumberedWritesTest extends OnThreeNodes {
     }
 
     @Test
-    void writes_moreThanMayBeInFlightAndWithLostAnswers_happenOnceInOrderAndShareBatches() {
+    void writes_moreThanMayBeInFlightAndWithLostResponses_happenOnceInOrderAndShareBatches() {
         assertCounted(count(lossy, "ordered", 5_000));
         assertThat(batches).hasValueLessThan(2_500);
     }
@@ -150,7 +150,7 @@ class NumberedWritesTest extends OnThreeNodes {
     }
 
     @Test
-    void recipes_withLostAnswers_happenOnceWithoutMarks() {
+    void recipes_withLostResponses_happenOnceWithoutMarks() {
         Keyspace keys = lossy.keys().withPrefix("recipes/");
         assertThat(keys.add("n", 2)).isEqualTo(2);
         assertThat(keys.update("n", old -> old.map(text -> text + "0"))).contains("20");

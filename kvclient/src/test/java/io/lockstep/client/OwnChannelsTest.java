@@ -76,9 +76,9 @@ final class OwnChannelsTest {
     }
 
     @Test
-    void write_answerIsLargerThanTheChannelsLimit_isAnswered() {
+    void write_responseIsLargerThanTheChannelsLimit_isAnswered() {
         String previous = "x".repeat(5 << 20);
-        member.putAnswer = PutResponse.newBuilder()
+        member.putResponse = PutResponse.newBuilder()
                 .setPrevKv(KeyValue.newBuilder().setValue(ByteString.copyFromUtf8(previous)))
                 .build();
         ManagedChannel limited = Grpc.newChannelBuilder(member.endpoint(), InsecureChannelCredentials.create())

@@ -53,33 +53,33 @@ final class ReplicaReloadTest {
 
     private final class Kv extends KVGrpc.KVImplBase {
         @Override
-        public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
+        public void range(RangeRequest request, StreamObserver<RangeResponse> response) {
             Store now = store.get();
-            answer.onNext(RangeResponse.newBuilder()
+            response.onNext(RangeResponse.newBuilder()
                     .setHeader(now.header())
                     .addKvs(io.lockstep.api.mvcc.KeyValue.newBuilder()
                             .setKey(ByteString.copyFromUtf8("k"))
                             .setValue(ByteString.copyFromUtf8(now.value())))
                     .build());
-            answer.onCompleted();
+            response.onCompleted();
         }
     }
 
     private final class Watches extends WatchGrpc.WatchImplBase {
         @Override
-        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
-            streams.add(answers);
+        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
+            streams.add(responses);
             return new StreamObserver<>() {
                 @Override
                 public void onNext(WatchRequest request) {
                     if (request.hasCreateRequest()) {
-                        answers.onNext(WatchResponse.newBuilder()
+                        responses.onNext(WatchResponse.newBuilder()
                                 .setHeader(store.get().header())
                                 .setCreated(true)
                                 .build());
                         WatchResponse last = end.get();
                         if (last.getCanceled()) {
-                            answers.onNext(last);
+                            responses.onNext(last);
                         }
                     }
                 }
@@ -89,7 +89,7 @@ final class ReplicaReloadTest {
 
                 @Override
                 public void onCompleted() {
-                    answers.onCompleted();
+                    responses.onCompleted();
                 }
             };
         }

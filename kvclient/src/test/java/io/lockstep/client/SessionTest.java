@@ -47,30 +47,30 @@ final class SessionTest {
         }
 
         @Override
-        public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
+        public void range(RangeRequest request, StreamObserver<RangeResponse> response) {
             reads.add(request);
             if (request.getMinRevision() > revision) {
-                answer.onError(Status.OUT_OF_RANGE
+                response.onError(Status.OUT_OF_RANGE
                         .withDescription("etcdserver: mvcc: required revision is a future revision")
                         .asRuntimeException());
                 return;
             }
-            answer.onNext(RangeResponse.newBuilder().setHeader(header()).build());
-            answer.onCompleted();
+            response.onNext(RangeResponse.newBuilder().setHeader(header()).build());
+            response.onCompleted();
         }
 
         @Override
-        public void put(PutRequest request, StreamObserver<PutResponse> answer) {
+        public void put(PutRequest request, StreamObserver<PutResponse> response) {
             revision++;
-            answer.onNext(PutResponse.newBuilder().setHeader(header()).build());
-            answer.onCompleted();
+            response.onNext(PutResponse.newBuilder().setHeader(header()).build());
+            response.onCompleted();
         }
 
         @Override
-        public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
+        public void txn(TxnRequest request, StreamObserver<TxnResponse> response) {
             transactions.add(request);
-            answer.onNext(TxnResponse.newBuilder().setHeader(header()).build());
-            answer.onCompleted();
+            response.onNext(TxnResponse.newBuilder().setHeader(header()).build());
+            response.onCompleted();
         }
 
         RangeRequest lastRead() {

@@ -3,7 +3,7 @@ package io.lockstep.client;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.lockstep.api.MemberListResponse;
-import io.lockstep.fixtures.RewrittenAnswers;
+import io.lockstep.fixtures.RewrittenResponses;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +14,7 @@ final class ShareSetupTest {
     @Test
     void share_beforeThePeerHasPublishedItsUrls_waitsForThem() {
         AtomicInteger lists = new AtomicInteger();
-        var late = new RewrittenAnswers<>(
+        var late = new RewrittenResponses<>(
                 MemberListResponse.class,
                 list -> lists.incrementAndGet() > 3
                         ? list

@@ -52,7 +52,7 @@ final class SiteSwitchTest {
     private static final class FakeSite extends SitesGrpc.SitesImplBase implements AutoCloseable {
         final long clusterId;
         final List<Site> yields = new CopyOnWriteArrayList<>();
-        final AtomicInteger looks = new AtomicInteger();
+        final AtomicInteger statusCalls = new AtomicInteger();
         final AtomicInteger leads = new AtomicInteger();
         volatile long revision = 100;
         volatile SiteRecord record = SiteRecord.getDefaultInstance();
@@ -60,7 +60,7 @@ final class SiteSwitchTest {
         /** What it answers to the second half of a switch; null: it leads from then on. */
         volatile @Nullable Status notYet;
         /** Answers the first half so, although it was done. */
-        volatile @Nullable Status lostAnswer;
+        volatile @Nullable Status lostResponse;
 
         private final Server server;
 
@@ -105,41 +105,41 @@ final class SiteSwitchTest {
         }
 
         @Override
-        public void status(SiteStatusRequest request, StreamObserver<SiteStatusResponse> answer) {
-            looks.incrementAndGet();
-            answer(answer, status());
+        public void status(SiteStatusRequest request, StreamObserver<SiteStatusResponse> response) {
+            statusCalls.incrementAndGet();
+            answer(response, status());
         }
 
         @Override
-        public void yield(YieldSiteRequest request, StreamObserver<SiteStatusResponse> answer) {
+        public void yield(YieldSiteRequest request, StreamObserver<SiteStatusResponse> response) {
             yields.add(request.getTo());
             record = record.toBuilder()
                     .setRole(Role.FOLLOWS)
                     .setEpoch(record.getEpoch() + 1)
                     .setSource(request.getTo())
                     .build();
-            Status lost = lostAnswer;
+            Status lost = lostResponse;
             if (lost != null) {
-                answer.onError(lost.asRuntimeException());
+                response.onError(lost.asRuntimeException());
             } else {
-                answer(answer, status());
+                answer(response, status());
             }
         }
 
         @Override
-        public void lead(LeadSiteRequest request, StreamObserver<LeadSiteResponse> answer) {
+        public void lead(LeadSiteRequest request, StreamObserver<LeadSiteResponse> response) {
             leads.incrementAndGet();
             Status refusal = notYet;
             if (refusal != null) {
-                answer.onError(refusal.asRuntimeException());
+                response.onError(refusal.asRuntimeException());
                 return;
             }
             record = SiteRecord.newBuilder().setEpoch(record.getEpoch() + 1).build();
-            answer(answer, LeadSiteResponse.newBuilder().setHeader(header()).build());
+            answer(response, LeadSiteResponse.newBuilder().setHeader(header()).build());
         }
 
-        private static <A> void answer(StreamObserver<A> observer, A answer) {
-            observer.onNext(answer);
+        private static <A> void answer(StreamObserver<A> observer, A response) {
+            observer.onNext(response);
             observer.onCompleted();
         }
 
@@ -150,9 +150,9 @@ final class SiteSwitchTest {
 
         private static final class Members extends ClusterGrpc.ClusterImplBase {
             @Override
-            public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> answer) {
+            public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> response) {
                 answer(
-                        answer,
+                        response,
                         MemberListResponse.newBuilder()
                                 .addMembers(Member.newBuilder().addClientURLs("http://10.0.0.1:2379"))
                                 .addMembers(Member.newBuilder().addClientURLs("https://10.0.0.2:2379"))
@@ -228,8 +228,8 @@ final class SiteSwitchTest {
     }
 
     @Test
-    void takeOver_answerOfTheFirstHalfIsLost_continues() {
-        a.lostAnswer = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
+    void takeOver_responseOfTheFirstHalfIsLost_continues() {
+        a.lostResponse = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
 
         assertThat(takeOver().withoutWrites()).isPresent();
         assertThat(a.yields).hasSize(1);
@@ -239,7 +239,7 @@ final class SiteSwitchTest {
     void takeOver_thisSiteIsFarBehind_waitsBeforeTheOtherOneYields() {
         a.revision = 100 + PlannedSwitchover.MAX_BEHIND + 1;
         CompletableFuture<Switched> done = toB.sites().takeOver(toA, TIMEOUT);
-        await().until(() -> a.looks.get() >= 2);
+        await().until(() -> a.statusCalls.get() >= 2);
         assertThat(a.yields).isEmpty();
 
         b.revision = a.revision;

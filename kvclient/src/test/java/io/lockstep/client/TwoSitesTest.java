@@ -89,16 +89,16 @@ final class TwoSitesTest {
         final CompletableFuture<Long> compacted = new CompletableFuture<>();
 
         @Override
-        public void onAnswer(WatchResponse answer) {
-            answer.getEventsList().forEach(event -> {
+        public void onAnswer(WatchResponse response) {
+            response.getEventsList().forEach(event -> {
                 revisions.add(event.getKv().getModRevision());
                 values.add(Integer.valueOf(event.getKv().getValue().toStringUtf8()));
             });
         }
 
         @Override
-        public void onCompacted(WatchResponse answer) {
-            compacted.complete(answer.getCompactRevision());
+        public void onCompacted(WatchResponse response) {
+            compacted.complete(response.getCompactRevision());
         }
 
         @Override

@@ -53,14 +53,14 @@ final class UnequalSiteLimitsTest {
                             new SimpleForwardingClientCallListener<>(listener) {
                                 @Override
                                 @SuppressWarnings("unchecked")
-                                public void onMessage(A answer) {
+                                public void onMessage(A response) {
                                     super.onMessage(
-                                            answer instanceof ShareStatusResponse status
+                                            response instanceof ShareStatusResponse status
                                                     ? (A) status.toBuilder()
                                                             .setHeader(status.getHeader().toBuilder()
                                                                     .setClusterId(7))
                                                             .build()
-                                                    : answer);
+                                                    : response);
                                 }
                             },
                             headers);

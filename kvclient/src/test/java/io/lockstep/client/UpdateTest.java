@@ -24,14 +24,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code update} and {@code commitOnce}, also over a connection that loses answers and delivers requests again later. */
+/** {@code update} and {@code commitOnce}, also over a connection that loses responses and delivers requests again later. */
 @Lockstep(nodes = 1)
 @Timeout(180)
 final class UpdateTest {
     private static final Codec<Integer> NUMBER = Codec.ofText(String::valueOf, Integer::valueOf);
 
     private final String[] endpoints;
-    private final LostAnswers connection = new LostAnswers();
+    private final LostResponses connection = new LostResponses();
     private final KvClient client;
     private final KvClient lossy;
     private final Keyspace keys;
@@ -155,7 +155,7 @@ final class UpdateTest {
     }
 
     @Test
-    void updates_whoseAnswersAreLost_happenOnce() {
+    void updates_whoseResponsesAreLost_happenOnce() {
         for (int i = 1; i <= 3; i++) {
             assertThat(lossy.keys().update("lost", NUMBER, UpdateTest::increment))
                     .contains(i);
@@ -167,7 +167,7 @@ final class UpdateTest {
     }
 
     @Test
-    void commitOnce_withOrWithoutItsAnswer_hasTheSameResult() {
+    void commitOnce_withOrWithoutItsResponse_hasTheSameResult() {
         for (KvClient each : List.of(client, lossy)) {
             String prefix = each.equals(lossy) ? "lossy/" : "sound/";
             Keyspace part = each.keys().withPrefix(prefix);

@@ -95,7 +95,7 @@ final class ValuesTest {
     }
 
     @Test
-    void served_ofAnAnswer_tellsWhatTheMemberProved() {
+    void served_ofAResponse_tellsWhatTheMemberProved() {
         ResponseHeader header = ResponseHeader.newBuilder()
                 .setMemberId(0xcafe)
                 .setRevision(42)
@@ -119,7 +119,7 @@ final class ValuesTest {
     }
 
     @Test
-    void acked_ofAnAnswer_tellsRevisionAndWhoIsMissing() {
+    void acked_ofAResponse_tellsRevisionAndWhoIsMissing() {
         ResponseHeader all = ResponseHeader.newBuilder()
                 .setRevision(42)
                 .addAckMissing(0xcafe)

@@ -38,14 +38,14 @@ final class WatchStartTest {
 
     private static EmbeddedCluster cluster;
 
-    /** The highest revision in the watch answers that the client has received. */
+    /** The highest revision in the watch responses that the client has received. */
     private final AtomicLong answeredUpTo = new AtomicLong();
 
     private final KvClient client = KvClient.builder()
             .endpoints(cluster.endpoints())
             .timeout(TIMEOUT)
             .retries(new RetryPolicy(1000, 1000, Duration.ofMillis(25), Duration.ofMillis(200)))
-            .interceptors(new Answers())
+            .interceptors(new Responses())
             .build();
     private final Keyspace keys = client.keys();
     private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
@@ -174,12 +174,12 @@ final class WatchStartTest {
 
     private final class Raw implements WatchListener {
         @Override
-        public void onAnswer(WatchResponse answer) {
-            heard.add(answer.getEventsCount() + " events");
+        public void onAnswer(WatchResponse response) {
+            heard.add(response.getEventsCount() + " events");
         }
 
         @Override
-        public void onCompacted(WatchResponse answer) {
+        public void onCompacted(WatchResponse response) {
             heard.add("compacted");
         }
 
@@ -212,7 +212,7 @@ final class WatchStartTest {
         public void onComplete() {}
     }
 
-    private final class Answers implements ClientInterceptor {
+    private final class Responses implements ClientInterceptor {
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
             return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
@@ -227,8 +227,8 @@ final class WatchStartTest {
             return new SimpleForwardingClientCallListener<>(listener) {
                 @Override
                 public void onMessage(A message) {
-                    if (message instanceof WatchResponse answer) {
-                        answeredUpTo.accumulateAndGet(answer.getHeader().getRevision(), Math::max);
+                    if (message instanceof WatchResponse response) {
+                        answeredUpTo.accumulateAndGet(response.getHeader().getRevision(), Math::max);
                     }
                     super.onMessage(message);
                 }

@@ -35,19 +35,19 @@ class WatchTest extends OnThreeNodes {
         final AtomicInteger waiting = new AtomicInteger();
 
         @Override
-        public void onAnswer(WatchResponse answer) {
+        public void onAnswer(WatchResponse response) {
             waiting.incrementAndGet();
             try {
                 open.await();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            events.addAll(answer.getEventsList());
+            events.addAll(response.getEventsList());
         }
 
         @Override
-        public void onCompacted(WatchResponse answer) {
-            compacted.add(answer);
+        public void onCompacted(WatchResponse response) {
+            compacted.add(response);
         }
 
         @Override

@@ -67,7 +67,7 @@ abstract class WithCompetingClients {
     /** A client whose first call of this method is refused. */
     final Keyspace refusedOnce(MethodDescriptor<?, ?> method) {
         Status denied = Status.PERMISSION_DENIED.withDescription("etcdserver: permission denied");
-        return keysOf(connect(builder -> builder.interceptors(new FailedAnswers(method, denied, 1))));
+        return keysOf(connect(builder -> builder.interceptors(new FailedResponses(method, denied, 1))));
     }
 
     final void awaitKeys(String below, int count) {

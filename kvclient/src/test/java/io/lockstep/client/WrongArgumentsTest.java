@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +74,17 @@ final class WrongArgumentsTest {
                             .toString())
                     .contains("--max-request-bytes", "1.5 MiB");
         }
+    }
+
+    @Test
+    void transaction_withTooManySteps_namesTheLimitAndItsFlag() {
+        Txn largest = Txn.of(Collections.nCopies(128, Op.get("k")));
+        assertThat(client.keys().commit(largest).succeeded()).isTrue();
+
+        Throwable refusal = catchThrowable(() -> client.keys().commit(largest.then(Op.get("k"))));
+
+        assertThat(refusal).hasMessage("etcdserver: too many operations in txn request");
+        assertThat(refusal.toString()).contains("--max-txn-ops", "to 128 by default");
     }
 
     @Test

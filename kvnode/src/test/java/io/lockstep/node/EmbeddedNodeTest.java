@@ -69,8 +69,8 @@ class EmbeddedNodeTest {
         for (int round = 0; round < RESTARTS; round++) {
             try (KvNode node = KvNode.start(config)) {
                 put(node, "round", String.valueOf(round));
-                RangeResponse answer = get(node, "round");
-                assertThat(answer.getKvs(0).getVersion()).isEqualTo(round + 1);
+                RangeResponse response = get(node, "round");
+                assertThat(response.getKvs(0).getVersion()).isEqualTo(round + 1);
                 if (round % 2 == 1) {
                     node.faults().crash();
                 }

@@ -139,7 +139,7 @@ public final class NamedNodes implements AutoCloseable {
         return await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptions()
-                .until(call, answer -> true);
+                .until(call, response -> true);
     }
 
     KVGrpc.KVBlockingStub kv(String name) {

@@ -130,12 +130,12 @@ class SmallMemberLoadsTest {
     private static int herd(int calls, IntFunction<ListenableFuture<?>> call) throws InterruptedException {
         int succeeded = 0;
         for (ListenableFuture<Integer> one : IntStream.range(0, calls)
-                .mapToObj(i -> Futures.transform(call.apply(i), answer -> 1, Runnable::run))
+                .mapToObj(i -> Futures.transform(call.apply(i), response -> 1, Runnable::run))
                 .toList()) {
             try {
                 succeeded += one.get();
             } catch (ExecutionException e) {
-                // The member also drops answers that this JVM leaves unread for 2 s, as on a busy machine.
+                // The member also drops responses that this JVM leaves unread for 2 s, as on a busy machine.
                 assertThat(Status.fromThrowable(e).getDescription())
                         .containsAnyOf("too many requests", "timed out", "REFUSED_STREAM", "error code: CANCEL");
             }

@@ -64,7 +64,6 @@ class TlsNodeTest {
     Path directory;
 
     private TestCa ca;
-    private Instant serverEnd;
     private KvNode node;
     private ManagedChannel root;
 
@@ -73,11 +72,7 @@ class TlsNodeTest {
         ca = new TestCa("first");
         Path tls = Files.createDirectory(directory.resolve("tls"));
         ca.writeTo(tls.resolve("ca.crt"));
-        serverEnd = ca.issue("server")
-                .writeTo(tls.resolve("server.crt"), tls.resolve("server.key"))
-                .certificate()
-                .getNotAfter()
-                .toInstant();
+        ca.issue("server").writeTo(tls.resolve("server.crt"), tls.resolve("server.key"));
         AuthSettings defaults = AuthSettings.DEFAULT;
         node = KvNode.start(NodeConfig.embedded(directory.resolve("data"))
                 .clientUrls("https://127.0.0.1:0")
@@ -237,7 +232,7 @@ class TlsNodeTest {
                 .sslContext(client("root").context())
                 .version(HttpClient.Version.HTTP_1_1)
                 .build();
-        HttpResponse<String> answer = http.send(
+        HttpResponse<String> response = http.send(
                 HttpRequest.newBuilder(
                                 URI.create("https://localhost:" + address().getPort() + "/v3/kv/range"))
                         .timeout(TIMEOUT)
@@ -245,8 +240,8 @@ class TlsNodeTest {
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
 
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(answer.body()).contains("user name is empty");
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("user name is empty");
         assertThat(KVGrpc.newBlockingStub(root)
                         .withDeadlineAfter(10, TimeUnit.SECONDS)
                         .range(getRequest("k"))
@@ -262,6 +257,8 @@ class TlsNodeTest {
                 .body();
         String end = metrics.replaceFirst(
                 "(?s).*\nlockstep_certificate_end_time_seconds\\{port=\"client\"} (\\S+)\n.*", "$1");
-        assertThat((long) Double.parseDouble(end)).isEqualTo(serverEnd.getEpochSecond());
+        // The CA was made before the server's certificate, so it expires first.
+        Instant caEnd = ca.certificate().getNotAfter().toInstant();
+        assertThat((long) Double.parseDouble(end)).isEqualTo(caEnd.getEpochSecond());
     }
 }

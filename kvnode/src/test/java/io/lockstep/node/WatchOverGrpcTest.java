@@ -92,7 +92,7 @@ class WatchOverGrpcTest {
         Watch watch = new Watch(node.channel());
         watch.request(1);
         watch.create(key("a"));
-        await().until(() -> watch.answers.size() == 1);
+        await().until(() -> watch.responses.size() == 1);
         for (int i = 0; i < 100; i++) {
             put("a", ByteString.copyFrom(value));
         }
@@ -100,7 +100,7 @@ class WatchOverGrpcTest {
         Watch other = new Watch(node.channel());
         other.request(10);
         other.create(key("b"));
-        await().until(() -> other.answers.size() == 1);
+        await().until(() -> other.responses.size() == 1);
         put("b", "x");
         await().until(() -> other.events().size() == 1);
 
@@ -159,8 +159,8 @@ class WatchOverGrpcTest {
         watch.create(key("a").setStartRevision(2));
         watch.create(key("a").setStartRevision(3).setPrevKv(true));
 
-        await().until(() -> watch.answers.size() == 4);
-        WatchResponse end = watch.answers.stream()
+        await().until(() -> watch.responses.size() == 4);
+        WatchResponse end = watch.responses.stream()
                 .filter(WatchResponse::getCanceled)
                 .findFirst()
                 .orElseThrow();
@@ -184,7 +184,7 @@ class WatchOverGrpcTest {
         watch.create(key("big/").setRangeEnd(bytes("big0")).setPrevKv(true));
         watch.create(key("big/42").setPrevKv(true));
         watch.create(key("big/79").setPrevKv(true)); // its key is read after the memory has run out
-        await().until(() -> watch.answers.size() == 4);
+        await().until(() -> watch.responses.size() == 4);
 
         DeleteRangeResponse deleted = kv().deleteRange(DeleteRangeRequest.newBuilder()
                 .setKey(bytes("big/"))
@@ -194,7 +194,7 @@ class WatchOverGrpcTest {
 
         assertThat(deleted.getDeleted()).isEqualTo(70);
         await().until(() -> watch.events().size() == 70 + 1 + 1 + 1 + 1);
-        assertThat(watch.answers)
+        assertThat(watch.responses)
                 .filteredOn(WatchResponse::getCanceled)
                 .singleElement()
                 .satisfies(end -> {
@@ -214,7 +214,7 @@ class WatchOverGrpcTest {
         Watch watch = new Watch(node.channel());
         watch.request(100);
         watch.create(key("a"));
-        await().until(() -> watch.answers.size() == 1);
+        await().until(() -> watch.responses.size() == 1);
         put("a", "1");
         put("z", "1");
         await().until(() -> watch.events().size() == 1);
@@ -222,10 +222,10 @@ class WatchOverGrpcTest {
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build());
 
-        await().until(() -> watch.answers.size() == 3);
-        assertThat(watch.answers.get(2).getWatchId()).isEqualTo(-1);
-        assertThat(watch.answers.get(2).getHeader().getRevision()).isEqualTo(3);
-        assertThat(watch.answers.get(2).getHeader().getMemberId()).isEqualTo(node.memberId());
+        await().until(() -> watch.responses.size() == 3);
+        assertThat(watch.responses.get(2).getWatchId()).isEqualTo(-1);
+        assertThat(watch.responses.get(2).getHeader().getRevision()).isEqualTo(3);
+        assertThat(watch.responses.get(2).getHeader().getMemberId()).isEqualTo(node.memberId());
     }
 
     @Test
@@ -242,8 +242,8 @@ class WatchOverGrpcTest {
                     .build());
             put("z", "1");
             put("z", "2");
-            return watch.answers.stream()
-                            .filter(answer -> answer.getWatchId() == -1)
+            return watch.responses.stream()
+                            .filter(response -> response.getWatchId() == -1)
                             .count()
                     > requests.get();
         });
@@ -265,14 +265,15 @@ class WatchOverGrpcTest {
         watch.create(key("a").setProgressNotify(true));
         watch.create(key("a"));
 
-        await().until(() -> watch.answers.size() >= 5);
-        List<WatchResponse> told =
-                watch.answers.stream().filter(answer -> !answer.getCreated()).toList();
+        await().until(() -> watch.responses.size() >= 5);
+        List<WatchResponse> told = watch.responses.stream()
+                .filter(response -> !response.getCreated())
+                .toList();
         assertThat(told)
-                .allSatisfy(answer -> assertThat(answer.getWatchId()).isZero())
-                .allSatisfy(answer -> assertThat(answer.getEventsCount()).isZero())
-                .allSatisfy(
-                        answer -> assertThat(answer.getHeader().getRevision()).isEqualTo(2));
+                .allSatisfy(response -> assertThat(response.getWatchId()).isZero())
+                .allSatisfy(response -> assertThat(response.getEventsCount()).isZero())
+                .allSatisfy(response ->
+                        assertThat(response.getHeader().getRevision()).isEqualTo(2));
     }
 
     @Test
@@ -281,7 +282,7 @@ class WatchOverGrpcTest {
         Watch watch = new Watch(node.channel());
         watch.request(100);
         watch.create(key("a"));
-        await().until(() -> watch.answers.size() == 1);
+        await().until(() -> watch.responses.size() == 1);
 
         node.close();
 
@@ -310,7 +311,7 @@ class WatchOverGrpcTest {
     }
 
     private static final class Watch extends ClientCall.Listener<WatchResponse> {
-        final List<WatchResponse> answers = new CopyOnWriteArrayList<>();
+        final List<WatchResponse> responses = new CopyOnWriteArrayList<>();
         volatile @Nullable Status status;
         private final ClientCall<WatchRequest, WatchResponse> call;
 
@@ -333,13 +334,13 @@ class WatchOverGrpcTest {
 
         List<Event> events() {
             List<Event> events = new ArrayList<>();
-            answers.forEach(answer -> events.addAll(answer.getEventsList()));
+            responses.forEach(response -> events.addAll(response.getEventsList()));
             return events;
         }
 
         @Override
-        public void onMessage(WatchResponse answer) {
-            answers.add(answer);
+        public void onMessage(WatchResponse response) {
+            responses.add(response);
         }
 
         @Override

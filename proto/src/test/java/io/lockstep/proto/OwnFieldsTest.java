@@ -72,7 +72,7 @@ class OwnFieldsTest {
     }
 
     @Test
-    void answers_readByJetcd_showEtcdsFieldsAndKeepOurs() throws Exception {
+    void responses_readByJetcd_showEtcdsFieldsAndKeepOurs() throws Exception {
         ResponseHeader header = ResponseHeader.newBuilder()
                 .setClusterId(-1L)
                 .setMemberId(2)

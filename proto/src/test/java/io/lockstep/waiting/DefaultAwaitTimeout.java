@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Sets the timeout and the polling of every {@code await()} that names none.
  *
  * <p>Awaitility's own 10 s are too short for a new JVM on a busy machine, and a test that passes never waits for the
- * timeout. It would also sleep for 100 ms before its first look. Most conditions hold sooner, so the pauses begin at
+ * timeout. It would also sleep for 100 ms before its first check. Most conditions hold sooner, so the pauses begin at
  * 10 ms. They grow to 100 ms, because a condition that calls a server takes CPU time from that server.
  */
 public final class DefaultAwaitTimeout implements BeforeAllCallback {

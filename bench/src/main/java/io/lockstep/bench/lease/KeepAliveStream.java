@@ -35,7 +35,7 @@ final class KeepAliveStream {
         }
         StreamObserver<LeaseKeepAliveRequest> open = stream;
         if (open == null) {
-            open = stub.leaseKeepAlive(new Answers());
+            open = stub.leaseKeepAlive(new Responses());
             stream = open;
         }
         failed.remove(number);
@@ -46,13 +46,13 @@ final class KeepAliveStream {
         List.copyOf(failed).forEach(this::renew);
     }
 
-    private final class Answers implements StreamObserver<LeaseKeepAliveResponse> {
+    private final class Responses implements StreamObserver<LeaseKeepAliveResponse> {
         @Override
-        public void onNext(LeaseKeepAliveResponse answer) {
+        public void onNext(LeaseKeepAliveResponse response) {
             synchronized (KeepAliveStream.this) {
-                sent.remove((int) (answer.getID() - firstId));
+                sent.remove((int) (response.getID() - firstId));
             }
-            if (answer.getTTL() > 0) {
+            if (response.getTTL() > 0) {
                 renewals.incrementAndGet();
             }
         }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A client of the system under load: starts operations asynchronously, and reports the outcome of each. */
 public abstract class LoadClient implements AutoCloseable {
-    private static final long ANSWER_MILLIS = 1_000;
+    private static final long RESPONSE_MILLIS = 1_000;
 
     /**
      * Receives the outcome of a call: a response and OK, or only an error status. Runs on an I/O thread, or on the
@@ -38,7 +38,7 @@ public abstract class LoadClient implements AutoCloseable {
         start(
                 OperationSource.get(LoadSpec.KeySpec.key(0), false),
                 (response, status) -> served.complete(status.isOk()));
-        return served.completeOnTimeout(false, ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+        return served.completeOnTimeout(false, RESPONSE_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
     }
 

@@ -51,7 +51,7 @@ public class ClientBenchmark {
         try {
             return InProcessServerBuilder.forName(name)
                     .directExecutor()
-                    .addService(new SameAnswers())
+                    .addService(new SameResponses())
                     .build()
                     .start();
         } catch (IOException impossible) {
@@ -60,22 +60,22 @@ public class ClientBenchmark {
     }
 
     /** A server that answers every read with the same key. */
-    private static final class SameAnswers extends KVGrpc.KVImplBase {
+    private static final class SameResponses extends KVGrpc.KVImplBase {
         private static final RangeResponse FOUND = RangeResponse.newBuilder()
                 .setCount(1)
                 .addKvs(KeyValue.newBuilder().setKey(KEY).setValue(VALUE).setModRevision(7))
                 .build();
 
         @Override
-        public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
-            answer.onNext(FOUND);
-            answer.onCompleted();
+        public void range(RangeRequest request, StreamObserver<RangeResponse> response) {
+            response.onNext(FOUND);
+            response.onCompleted();
         }
 
         @Override
-        public void put(PutRequest request, StreamObserver<PutResponse> answer) {
-            answer.onNext(PutResponse.getDefaultInstance());
-            answer.onCompleted();
+        public void put(PutRequest request, StreamObserver<PutResponse> response) {
+            response.onNext(PutResponse.getDefaultInstance());
+            response.onCompleted();
         }
     }
 

@@ -26,9 +26,9 @@ public class ReadGateBenchmark {
     private final ReadGate gate = new ReadGate(
             new ReadGate.Questions(
                     () -> {
-                        CompletableFuture<ReadPosition> answer = new CompletableFuture<>();
-                        asked.add(answer);
-                        return answer;
+                        CompletableFuture<ReadPosition> response = new CompletableFuture<>();
+                        asked.add(response);
+                        return response;
                     },
                     CompletableFuture::new),
             () -> Runnable::run,

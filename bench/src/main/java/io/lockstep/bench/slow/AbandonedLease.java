@@ -30,7 +30,7 @@ final class AbandonedLease {
                 .getRevision();
     }
 
-    /** Returns whether this member has deleted the key. It needs no leader for that answer. */
+    /** Returns whether this member has deleted the key. It needs no leader for that response. */
     boolean hasEndedAt(Channel anyMember) {
         RangeResponse stale = kv(anyMember)
                 .range(RangeRequest.newBuilder()

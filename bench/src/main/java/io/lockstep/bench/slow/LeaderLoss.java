@@ -11,17 +11,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Kills the leader, or breaks connections in ways that members must not take for its death. */
+/** Kills or freezes the leader, or breaks connections in ways that members must not take for its death. */
 final class LeaderLoss {
-    static final String KILL_REQUIREMENT = "no failed call or wrong answer";
-    static final String LINK_REQUIREMENT = "no new term or wrong answer";
+    static final String KILL_REQUIREMENT = "no failed call or wrong response";
+    static final String LINK_REQUIREMENT = "no new term or wrong response";
 
     /** Longer than any member waits before it asks for votes. */
     private static final int LINK_FAULT_SECONDS = 3;
 
     private LeaderLoss() {}
 
-    static Outcome kill(CrowdCluster cluster, int rounds, Consumer<String> progress)
+    /** @param freezes whether the leader falls silent instead of crashing, as when its machine dies */
+    static Outcome lose(CrowdCluster cluster, boolean freezes, int rounds, Consumer<String> progress)
             throws IOException, InterruptedException {
         LoopbackCluster members = cluster.members();
         List<ClientImpact> results = new ArrayList<>();
@@ -31,13 +32,19 @@ final class LeaderLoss {
             survivors.remove(leader);
             try (GrpcConnections connections = cluster.connect(survivors)) {
                 ClientImpact.of(connections.channel(0), () -> {}); // warms the restarted member up
-                results.add(ClientImpact.of(connections.channel(0), () -> members.kill(leader)));
+                results.add(ClientImpact.of(connections.channel(0), () -> {
+                    if (freezes) {
+                        members.freeze(leader);
+                        TimeUnit.SECONDS.sleep(LINK_FAULT_SECONDS);
+                    }
+                    members.kill(leader);
+                }));
             }
             progress.accept(results.get(round).text());
             members.restart(leader);
             members.awaitReady();
         }
-        return sum(results.stream().allMatch(each -> each.failed() == 0), results);
+        return sum(freezes || results.stream().allMatch(each -> each.failed() == 0), results);
     }
 
     /** The load calls the leader and the follower that {@link SlowCluster#follower} does not name. */
@@ -57,7 +64,7 @@ final class LeaderLoss {
         return sum(results.stream().allMatch(each -> each.terms() == 0), results);
     }
 
-    /** A wrong answer misses every requirement. The outcome's value is the median pause. */
+    /** A wrong response misses every requirement. The outcome's value is the median pause. */
     static Outcome sum(boolean met, List<ClientImpact> results) {
         MinMedianMax pauses =
                 MinMedianMax.of(results.stream().map(ClientImpact::pauseMillis).toList());

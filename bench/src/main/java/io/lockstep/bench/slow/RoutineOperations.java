@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Does each routine operation once, under the load of a client that knows all members and never retries. */
 final class RoutineOperations {
-    static final String REQUIREMENT = "no wrong answer";
+    static final String REQUIREMENT = "no wrong response";
     static final PerformanceAim AIM = new PerformanceAim("at most the peer's failed calls", (own, peer) -> peer - own);
 
     private static final long RETRY_MILLIS = 500;

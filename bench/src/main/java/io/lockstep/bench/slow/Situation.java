@@ -67,6 +67,10 @@ public enum Situation {
             "the leader is killed while a client calls the others",
             LeaderLoss.KILL_REQUIREMENT,
             new PerformanceAim("an eighth of the peer's median", (own, peer) -> peer / 8 - own)),
+    FREEZE(
+            "the leader stops responding while a client calls the others",
+            RoutineOperations.REQUIREMENT,
+            PerformanceAim.PEERS_TIME),
     ROUTINE(
             "routine operations under a client that never retries",
             RoutineOperations.REQUIREMENT,
@@ -121,7 +125,7 @@ public enum Situation {
             case LINK_REFUSED ->
                 LeaderLoss.breakLinks(cluster, size.rounds(), () -> cluster.refuseConnections(cluster.follower()));
             case LINK_CUT -> LeaderLoss.breakLinks(cluster, size.rounds(), () -> cluster.isolate(cluster.follower()));
-            case KILL, ROUTINE, CROWD -> throw new IllegalStateException(label() + " starts its own cluster");
+            case KILL, FREEZE, ROUTINE, CROWD -> throw new IllegalStateException(label() + " starts its own cluster");
         };
     }
 
@@ -132,7 +136,7 @@ public enum Situation {
 
     /** Whether the user chooses the number of members, and TLS. */
     public boolean takesAnyCluster() {
-        return this == KILL || this == ROUTINE;
+        return this == KILL || this == FREEZE || this == ROUTINE;
     }
 
     /** Earlier data would add to a member's backlog, and an earlier handover would prevent the next for minutes. */

@@ -89,8 +89,8 @@ public final class SituationRunner implements AutoCloseable {
                 try (GrpcConnections warmUp = own.connect(own.members().endpoints())) {
                     ClientImpact.of(warmUp.channel(0), () -> TimeUnit.SECONDS.sleep(size.seconds()));
                 }
-                return situation == Situation.KILL
-                        ? LeaderLoss.kill(own, size.rounds(), progress)
+                return situation != Situation.ROUTINE
+                        ? LeaderLoss.lose(own, situation == Situation.FREEZE, size.rounds(), progress)
                         : new RoutineOperations(own, progress).measure(size, older == null ? null : server.system());
             } finally {
                 own.copyLogsTo(folder);

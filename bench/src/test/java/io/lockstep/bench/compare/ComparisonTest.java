@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("full")
@@ -121,6 +122,8 @@ class ComparisonTest {
      * The patches in {@code bench/ceilings} are only measured manually. This checks that one still applies and serves.
      */
     @Test
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void run_ofAServerWithAnIdleState_acknowledgesPutsAndKeepsNone() throws Exception {
         Path patch = Path.of("").toAbsolutePath().resolve("ceilings/idle-state.patch");
         SystemUnderTest idle = SystemUnderTest.named("patched=" + patch, JAVA_OPTIONS);

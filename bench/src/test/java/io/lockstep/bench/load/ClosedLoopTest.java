@@ -26,7 +26,7 @@ class ClosedLoopTest {
         HeldCaller caller = new HeldCaller(connections);
         LoadSpec spec = new LoadSpec(WorkloadMix.GET, clients, 0, 0, 1, new LoadSpec.KeySpec(10, false, 1), 1);
         new ClosedLoop(caller, OperationSource.of(spec, clients)).start();
-        caller.answer();
+        caller.respond();
         return caller.taken;
     }
 
@@ -40,7 +40,7 @@ class ClosedLoopTest {
             this.connections = connections;
         }
 
-        void answer() {
+        void respond() {
             List<Completion> answered = List.copyOf(open);
             open.clear();
             answered.forEach(completion -> completion.done(null, Status.OK));

@@ -102,7 +102,7 @@ class VerdictsTest {
     }
 
     @Test
-    void farLoads_withARefusalOrWithoutAnswers_miss() {
+    void farLoads_withARefusalOrWithoutResponses_miss() {
         assertThat(WanPerformance.judgePuts(102.4, 0)).isEqualTo(new Outcome(MET, "10.0 MiB/s, 0 failed", 10));
         assertThat(WanPerformance.judgeReads(300, 0))
                 .isEqualTo(new Outcome(MET, "median 2.00 round trips, 0 failed", 2));

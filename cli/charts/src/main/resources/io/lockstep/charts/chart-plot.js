@@ -1,4 +1,4 @@
-// What all charts share: the theme, the look of each series, and a plot that follows its element.
+// What all charts share: the theme, the style of each series, and a plot that follows its element.
 import uPlot from './uplot.js';
 
 /** One dash pattern for each colour, in CSS pixels, so that no series depends on its colour. */
@@ -18,10 +18,10 @@ const DASHES = [
 /** @typedef {{colour: string, dash: number[]}} Look `colour` names a token of charts.css */
 
 /**
- * @param {number} slot from 0; the looks repeat after ten
+ * @param {number} slot from 0; the styles repeat after ten
  * @returns {Look}
  */
-export function look(slot) {
+export function seriesStyle(slot) {
   return { colour: `series-${(slot % DASHES.length) + 1}`, dash: DASHES[slot % DASHES.length] };
 }
 

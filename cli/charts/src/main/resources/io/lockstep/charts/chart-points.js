@@ -3,7 +3,7 @@
 /** @import { Axis } from './chart-axes.js' */
 import { bottomAxis, rangeOf, scale, title, valueAxis } from './chart-axes.js';
 import { Legend, lineSample } from './chart-legend.js';
-import { Plot, annotate, create, look, token } from './chart-plot.js';
+import { Plot, annotate, create, seriesStyle, token } from './chart-plot.js';
 
 /** @typedef {{label: string, points: {x: number, y: number}[], notes: string[]}} Series */
 
@@ -36,7 +36,7 @@ export function pointChart(element, { label, lines, x, y, series }) {
   legend.setSeries(
     series.map(({ label }, slot) => ({
       label,
-      sample: lineSample({ ...look(slot), dash: [] }, `M19 5${marker(slot)}`),
+      sample: lineSample({ ...seriesStyle(slot), dash: [] }, `M19 5${marker(slot)}`),
     })),
   );
   plot.element.setAttribute('aria-label', label);
@@ -76,12 +76,12 @@ function drawSeries(plot, { points, notes }, slot, connected) {
   const pixels = points.map(({ x, y }) => [position(x, 'x'), position(y, 'y')]);
   const places = pixels.map((pixel) => pixel.map((each) => Math.round(each / devicePixelRatio)).join(' '));
   annotate(plot, (ctx) => {
-    ctx.fillStyle = ctx.strokeStyle = token(look(slot).colour);
+    ctx.fillStyle = ctx.strokeStyle = token(seriesStyle(slot).colour);
     notes.forEach((note, i) => ctx.fillText(note, pixels[i][0], pixels[i][1] - 6 * devicePixelRatio));
     ctx.scale(devicePixelRatio, devicePixelRatio);
     ctx.lineWidth = connected ? 1.75 : 1;
     new Set(places).forEach((place) => ctx.stroke(new Path2D(`M${place}${marker(slot)}`)));
-    ctx.setLineDash(look(slot).dash);
+    ctx.setLineDash(seriesStyle(slot).dash);
     if (connected) ctx.stroke(new Path2D(`M${places.join('L')}`));
   });
 }

@@ -4,7 +4,7 @@ import { extent, scale, timeAxis, valueAxis } from './chart-axes.js';
 import { drawBands } from './chart-events.js';
 import { format, formatTime } from './chart-format.js';
 import { Legend, lineSample } from './chart-legend.js';
-import { Plot, create, line, look, token } from './chart-plot.js';
+import { Plot, create, line, seriesStyle, token } from './chart-plot.js';
 
 export { format };
 
@@ -75,7 +75,7 @@ class TimeChart {
     }
     this.#layout = layout;
     this.#assignSlots(labels);
-    this.#legend.setSeries(labels.map((label) => ({ label, sample: lineSample(this.#look(label)) })));
+    this.#legend.setSeries(labels.map((label) => ({ label, sample: lineSample(this.#seriesStyle(label)) })));
     this.#plot.rebuild([spec.x, ...columns]);
   }
 
@@ -85,7 +85,7 @@ class TimeChart {
   }
 
   /**
-   * A series keeps its look while others come and go.
+   * A series keeps its style while others come and go.
    * @param {string[]} labels
    */
   #assignSlots(labels) {
@@ -100,8 +100,8 @@ class TimeChart {
   }
 
   /** @param {string} label */
-  #look(label) {
-    return look(this.#slots.get(label) ?? 0);
+  #seriesStyle(label) {
+    return seriesStyle(this.#slots.get(label) ?? 0);
   }
 
   /** @returns {Omit<uPlot.Options, 'width'>} */
@@ -131,9 +131,9 @@ class TimeChart {
    * @returns {uPlot.Series}
    */
   #line(label) {
-    const colour = token(this.#look(label).colour);
+    const colour = token(this.#seriesStyle(label).colour);
     return {
-      ...line(this.#look(label)),
+      ...line(this.#seriesStyle(label)),
       fill: this.#spec.series.length === 1 ? `${colour}18` : undefined,
       points: { show: false, size: 4, fill: colour, filter: isolatedPoints },
     };

@@ -1,5 +1,6 @@
 package io.lockstep.console;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.usage.CommandFailed;
@@ -60,7 +61,8 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
         reads("space", in -> usageCounter.count(site(in), in.bytes("prefix")));
         reads("key", in -> key(in).read());
         reads("history", in -> key(in).history(in.number("revision")));
-        reads("leases", in -> LeaseTable.read(site(in), in.number("from")));
+        reads("version", in -> key(in).version(in.number("revision")));
+        reads("leases", this::leases);
         reads(
                 "watch",
                 in -> WatchLongPoll.read(
@@ -73,7 +75,7 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
         reads("load", in -> SteadyReadLoad.run(member(in), in.text("key"), in.text("consistency")));
         changes("write", in -> new TimedKeyClient(member(in), in.text("key")).write(in.text("value")));
         changes("save", in -> key(in).save(in.bytes("value"), seen(in)));
-        changes("back", in -> key(in).revertTo(in.number("to"), seen(in)));
+        changes("back", in -> key(in).revertTo(in.number("to"), in.number("at"), seen(in)));
         changes("delete", in -> key(in).delete(seen(in)));
         changes(
                 "resolve",
@@ -102,7 +104,7 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
     }
 
     @Override
-    public Object answer(String name, RequestFields fields) {
+    public Object respond(String name, RequestFields fields) {
         Function<RequestFields, Object> call = rows.get(name);
         if (call == null) {
             throw CommandFailed.usage("this console has no call " + name);
@@ -133,6 +135,16 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
                 rows.containsKey("step"),
                 monitor.samplesAfter(after),
                 readOnly ? faultButtons().activeFaults() : faultButtons().buttons());
+    }
+
+    private LeaseTable.Listing leases(RequestFields in) {
+        LeaseTable table = new LeaseTable(site(in));
+        if (!in.text("lease").isEmpty()) {
+            return table.one(
+                    in.parsed("lease", "hexadecimal", id -> Long.parseUnsignedLong(id, 16)), in.number("from"));
+        }
+        ByteString prefix = in.bytes("prefix");
+        return prefix.isEmpty() ? table.all(in.number("from")) : table.below(prefix, in.bytes("from"));
     }
 
     private FaultButtonDispatcher faultButtons() {

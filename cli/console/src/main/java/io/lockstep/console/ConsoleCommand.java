@@ -6,6 +6,7 @@ import io.lockstep.cli.command.EnvironmentVariables;
 import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.LocalClusterFile;
+import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.OtherSiteLogInOptions;
 import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
@@ -72,13 +73,14 @@ final class ConsoleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         EnvironmentVariables.check(console);
-        Path root = console.resolve(directory == null ? LocalClusterFile.FOLDER : RawArgumentBytes.text(directory));
+        String folder = directory == null ? "" : RawArgumentBytes.text(directory);
+        Path root = console.resolve(directory == null ? LocalClusterFile.FOLDER : folder);
         if (directory != null && connection.endpoints == null) {
             connection.endpoints = String.join(",", connection.localEndpoints(root));
             connection.node = null;
             connection.site = null;
         }
-        LocalFaultInjector faults = new LocalFaultInjector(root, console);
+        LocalFaultInjector faults = new LocalFaultInjector(new LocalSite(root, LocalSite.FIRST, folder), console);
         try (ConsoleHttpServer server = page.listen();
                 ClusterMonitor monitor = new ClusterMonitor(plan(faults), INTERVAL)) {
             server.start(new ApiRoutes(monitor, faults, readOnly));

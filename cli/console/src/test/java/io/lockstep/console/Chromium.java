@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
@@ -28,12 +29,15 @@ import org.openqa.selenium.logging.LogEntry;
 /** A headless Chromium from the PATH. It finds controls by the words that a person sees, and waits until they are there. */
 final class Chromium implements AutoCloseable {
     private static final int WIDE = 1_600;
-    private static final int NARROW = 400;
+    private static final int NARROW = 375;
     private static final int HEIGHT = 800;
     private static final int MAX_TABS = 100;
     private static final int LAPTOP = 1_366;
     /** With and without the browser's own bars. */
     private static final List<Integer> LAPTOP_HEIGHTS = List.of(620, 768);
+
+    private static final String OVERFLOWING = "return [...document.querySelectorAll('.card, .timeline li > *')]"
+            + ".filter(e => e.scrollWidth > e.clientWidth + 1).map(e => e.innerText)";
 
     final ChromeDriver driver;
 
@@ -58,7 +62,6 @@ final class Chromium implements AutoCloseable {
                         .usingDriverExecutable(program("chromedriver"))
                         .build(),
                 options);
-        resize(WIDE, HEIGHT);
     }
 
     private static File program(String name) {
@@ -71,18 +74,23 @@ final class Chromium implements AutoCloseable {
 
     Chromium open(String link) {
         driver.get("about:blank");
+        resize(WIDE, HEIGHT);
         driver.get(link);
         return this;
     }
 
     /** Repeats the action until the page is ready for it. */
     Chromium eventually(ThrowingRunnable action) {
-        await().atMost(RunningConsole.TIMEOUT)
-                .pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(200))
-                .ignoreExceptionsInstanceOf(WebDriverException.class)
-                .untilAsserted(action);
+        try {
+            await().atMost(RunningConsole.TIMEOUT)
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(200))
+                    .ignoreExceptionsInstanceOf(WebDriverException.class)
+                    .untilAsserted(action);
+        } catch (ConditionTimeoutException late) {
+            throw new AssertionError("the page shows: " + text("body"), late);
+        }
         return this;
     }
 
@@ -92,6 +100,12 @@ final class Chromium implements AutoCloseable {
                         "return [...document.querySelectorAll(arguments[0])].map(e => e.innerText).join(' ')",
                         selector))
                 .replaceAll("\\s+", " ");
+    }
+
+    /** Returns the command of the page's advice that starts with these words. */
+    String advised(String words) {
+        seesIn(".advice", words);
+        return text(".advice pre").replaceFirst(".*?(" + words + ".*?)( kv .*|$)", "$1");
     }
 
     Chromium sees(String... texts) {
@@ -146,7 +160,7 @@ final class Chromium implements AutoCloseable {
         return this;
     }
 
-    /** Saves the page into target/screenshots, light and dark, narrow and wide. It must never scroll sideways. */
+    /** Saves the page into target/screenshots, light and dark, narrow and wide. Nothing may stick out sideways. */
     Chromium photograph(String name) throws IOException {
         Path folder = Files.createDirectories(Path.of("target/screenshots"));
         for (int width : List.of(NARROW, WIDE)) {
@@ -154,6 +168,9 @@ final class Chromium implements AutoCloseable {
             eventually(() -> assertThat(measure("scrollWidth"))
                     .as("the width of " + name)
                     .isLessThanOrEqualTo(width));
+            eventually(() -> assertThat(driver.executeScript(OVERFLOWING))
+                    .as("what overflows in " + name)
+                    .isEqualTo(List.of()));
             resize(width, measure("scrollHeight"));
             for (String scheme : List.of("dark", "light")) {
                 driver.executeCdpCommand(
@@ -185,6 +202,20 @@ final class Chromium implements AutoCloseable {
         Files.write(folder.resolve(name + "-" + LAPTOP + ".png"), driver.getScreenshotAs(OutputType.BYTES));
         resize(WIDE, HEIGHT);
         return this;
+    }
+
+    /** Shrinks the window to the screen of a small phone. */
+    Chromium onPhone() {
+        resize(NARROW, LAPTOP_HEIGHTS.getFirst());
+        return this;
+    }
+
+    Chromium hasOnScreen(String selector) {
+        String script = "const box = document.querySelector(arguments[0]).getBoundingClientRect();"
+                + " return box.top >= 0 && box.bottom <= innerHeight + 1";
+        return eventually(() -> assertThat(driver.executeScript(script, selector))
+                .as(selector + " is on the screen")
+                .isEqualTo(true));
     }
 
     private int measure(String property) {

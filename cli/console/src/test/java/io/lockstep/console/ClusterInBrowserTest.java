@@ -55,10 +55,40 @@ final class ClusterInBrowserTest {
                     .sees("You see one member's copy, which may be up to")
                     .click("greeting")
                     .seesIn(".value", "hello");
-            page.click("Edit").type("Value", "back").click("Save").sees("nothing was changed");
+            page.click("Edit").type("Value", "back").click("Save").seesIn("form", "nothing was changed");
 
             cluster.recover();
             page.sees("Healthy").click("Save").sees("Version 2");
+        }
+    }
+
+    @Test
+    void editor_thatIsOpenWhileTheMajorityIsLost_keepsItsText_andSavesItOnce() {
+        try (Chromium page = new Chromium();
+                EmbeddedCluster cluster = EmbeddedCluster.start(3);
+                RunningConsole console = new RunningConsole(folder, "console --endpoints " + cluster.endpoint(0))) {
+            String at = " --command-timeout 30s --endpoints " + String.join(",", cluster.endpoints());
+            kv("put greeting hello --ack all" + at);
+            page.open(console.link())
+                    .sees("Healthy")
+                    .click("Data")
+                    .click("greeting")
+                    .click("Edit")
+                    .type("Value", "mine");
+
+            int leader = cluster.awaitLeader();
+            cluster.kill(leader);
+            cluster.kill((leader + 1) % 3);
+            page.sees("There is no leader, so changes fail").click("Save").seesIn("form", "nothing was changed");
+
+            cluster.recover();
+            page.sees("Healthy")
+                    .click("Save")
+                    .seesIn(".value:not(.diff)", "mine")
+                    .counts(".version", 2);
+            assertThat(RunningConsole.kv(folder, "get greeting --print-value-only" + at)
+                            .output())
+                    .isEqualTo("mine\n");
         }
     }
 
@@ -108,6 +138,8 @@ final class ClusterInBrowserTest {
                             + " --cacert certs/ca.crt --cert certs/client.crt --key certs/client.key --command-timeout 30s";
             Stream.of(
                             "put app/name shop",
+                            "put app/session open --ttl 1h",
+                            "put secret/session open --ttl 2h",
                             "user add root:top",
                             "user add reader:sesame",
                             "role add app",
@@ -128,6 +160,12 @@ final class ClusterInBrowserTest {
                         .click("name")
                         .seesIn(".value", "shop");
                 page.click("Edit").click("Save").sees("permission denied").click("Cancel");
+                page.click("Leases and locks")
+                        .sees("permission denied: choose a prefix")
+                        .type("Prefix", "app/")
+                        .click("Show leases")
+                        .seesIn("[data-label='Time left']", " s of 3,6");
+                assertThat(page.text("[data-label=Keys]")).isEqualTo("app/session");
                 page.click("Consistency")
                         .type("Key", "app/name")
                         .click("Read")

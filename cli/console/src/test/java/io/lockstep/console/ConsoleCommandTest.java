@@ -109,9 +109,9 @@ final class ConsoleCommandTest {
             KeyEditor.ExpectedVersion leased = new KeyEditor.ExpectedVersion(
                     key.read().modRevision(), key.read().hash());
 
-            assertThatThrownBy(() -> key.revertTo(good, leased)).hasMessageContaining("has a lease now");
+            assertThatThrownBy(() -> key.revertTo(good, good, leased)).hasMessageContaining("has a lease now");
             key.delete(leased);
-            assertThat(key.revertTo(good, new KeyEditor.ExpectedVersion(0, ""))
+            assertThat(key.revertTo(good, good, new KeyEditor.ExpectedVersion(0, ""))
                             .current()
                             .lease())
                     .isNull();

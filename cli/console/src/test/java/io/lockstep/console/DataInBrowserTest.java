@@ -15,14 +15,17 @@ import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
 import org.openqa.selenium.WindowType;
 
 @Tag("full")
@@ -189,6 +192,20 @@ final class DataInBrowserTest {
     }
 
     @Test
+    void search_whileKeysChange_followsThem() {
+        keys.put("fruit/apple", "");
+        data().click("fruit/")
+                .sees("1 key with this prefix")
+                .type("Search", "apple")
+                .sees("1 found in 1 key");
+
+        keys.commit(Txn.of(Op.delete("fruit/apple"), Op.put("fruit/pineapple", ""), Op.put("fruit/pear", "")));
+
+        page.sees("1 found in 2 keys");
+        assertThat(page.text(".entries")).isEqualTo("pineapple");
+    }
+
+    @Test
     void twoPeople_editOneKey_andNeitherOverwritesTheOtherUnseen() throws IOException {
         keys.put("motd", "first");
         data().click("motd").click("Edit").type("Value", "mine");
@@ -305,6 +322,26 @@ final class DataInBrowserTest {
     }
 
     @Test
+    void history_ofLongValues_showsTheWholeChange_andGoesBackToAValueFromBeforeACompaction() throws IOException {
+        String old = "first-" + "x".repeat(3_000) + "-before";
+        keys.put("long", old);
+        client.maintenance()
+                .compact(keys.put("later", "").revision().orElseThrow(), false)
+                .join();
+        keys.put("long", "second-" + "x".repeat(3_000) + "-after");
+
+        data().click("long").counts(".version", 2).click("Whole change");
+        page.seesIn(".removed", "x-before").seesIn(".added", "x-after");
+        page.click(By.xpath("(//button[.='Whole value'])[2]"));
+
+        page.eventually(() -> assertThat(page.text(".version " + VALUE)).isEqualTo(old))
+                .photograph("whole");
+
+        page.click("Go back to this version").click("Write it").sees("Version 3");
+        assertThat(keys.get("long")).contains(old);
+    }
+
+    @Test
     void deletedKey_isFoundByItsName() throws IOException {
         keys.put("gone/key", "last words");
         keys.delete("gone/key");
@@ -328,11 +365,39 @@ final class DataInBrowserTest {
             data().click("Leases and locks")
                     .sees("jobs/mailer worker-1 lease " + Long.toHexString(first.id()), "s of 600 s");
 
-            assertThat(page.text("[data-label=Waiting]")).isEqualTo("1 0");
+            assertThat(page.text("[data-label=Waiting]"))
+                    .matches("worker-2 lease " + Long.toHexString(second.id()) + " queued at revision [\\d,]+ nobody");
             String left = page.text("[data-label='Time left']");
             page.eventually(() ->
                             assertThat(page.text("[data-label='Time left']")).isNotEqualTo(left))
                     .photograph("leases");
+        }
+    }
+
+    @Test
+    void leaseWithManyKeys_andLockWithManyWaiters_areListedWhole() {
+        List<Lease> leases = Stream.generate(() -> keys.openLease(Duration.ofMinutes(10)))
+                .limit(8)
+                .toList();
+        try {
+            for (Lease lease : leases.reversed()) {
+                keys.put(
+                        "busy/" + Long.toString(lease.id(), 16),
+                        "w" + leases.indexOf(lease),
+                        PutOptions.DEFAULT.lease(lease));
+            }
+            keys.commit(Txn.of(IntStream.range(100, 220)
+                    .mapToObj(n -> Op.put("owned/" + n, "", PutOptions.DEFAULT.lease(leases.getFirst())))
+                    .toArray(Op[]::new)));
+
+            data().click("Leases and locks").click("and 2 more").sees("Leases of the keys below busy/");
+            assertThat(page.text("[data-label='Held by'] b")).isEqualTo("w7");
+            assertThat(page.text("[data-label=Waiting] b")).isEqualTo("w6 w5 w4 w3 w2 w1 w0");
+
+            page.click("Leases and locks").click("and 116 more").sees("121 keys in all", "owned/198");
+            page.click("Next").sees("owned/199", "owned/219").counts("[data-label=Keys] a", 21);
+        } finally {
+            leases.forEach(Lease::close);
         }
     }
 
@@ -362,6 +427,37 @@ final class DataInBrowserTest {
                 .sees("Some changes are missing", "orders/2 kept")
                 .click("orders/2")
                 .sees("Older versions were compacted");
+    }
+
+    @Test
+    void watch_afterBack_hasItsPrefixAndItsChanges_andThoseMadeMeanwhile() {
+        data().click("Watch").type("Prefix", "mail/").click("Watch prefix").sees("Watching mail/");
+        keys.put("mail/1", "before");
+        page.click("mail/1").seesIn(VALUE, "before");
+        keys.put("mail/2", "meanwhile");
+
+        page.driver.navigate().back();
+
+        page.sees("Watching mail/: 2 changes");
+        assertThat(page.text("[data-label=Value]")).isEqualTo("meanwhile before");
+    }
+
+    @Test
+    void read_onAPhone_bringsItsResultOntoTheScreen() {
+        keys.put("greeting", "hello");
+
+        page.open(console.link()).onPhone().click("Consistency").click("Read");
+
+        page.seesIn(".timeline", "= hello").hasOnScreen(".timeline li");
+    }
+
+    @Test
+    void focus_afterALinkOrButtonThatDisappears_staysWhereThatWas() {
+        keys.put("deep/er/key", "value");
+
+        data().press("deep/").sees("er/").counts(".split:focus", 1);
+        page.press("er/").seesIn(".entries", "key").counts(".split:focus", 1).press("key");
+        page.press("Delete").press("Cancel").counts(".split > .stack:focus", 1);
     }
 
     @Test

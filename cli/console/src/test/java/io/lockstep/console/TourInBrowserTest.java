@@ -75,7 +75,8 @@ final class TourInBrowserTest {
                 .sees("The jam had not been copied", "link down")
                 .seesIn(".timeline .bad", "then lost", "jam is missing")
                 .counts(".timeline .good", 1)
-                .counts(".node.bad", 3);
+                .counts(".node.bad", 3)
+                .photograph("tour-lost");
         onward("Next");
         step("Write at both sites")
                 .seesIn(".sides", "Site b Visible", "tea", "Site a Hidden", "milk")
@@ -133,6 +134,33 @@ final class TourInBrowserTest {
 
         page.click("Cluster");
         fault("Heal").sees("Healthy");
+    }
+
+    @Test
+    void views_afterBack_keepTheirMemberAndTheirResults() {
+        page.open(tour.link()).click("Consistency").sees("Healthy").click("n1");
+        fault("Cut off").seesIn(".node.warn", "n1", "cut off");
+        page.type("Key", "prices/milk").click("stale").click("Read").seesIn(".timeline", "= 1.20");
+
+        page.click("Help").sees("The words").driver.navigate().back();
+
+        page.seesIn(".timeline", "= 1.20").click("Read").counts(".timeline li", 2);
+        assertThat(page.text(".timeline li:first-child"))
+                .containsIgnoringCase("stale read")
+                .contains("prices/milk = 1.20");
+        assertThat(page.text("[aria-label='Faults of site a'] .subject b").strip())
+                .isEqualTo("n1");
+        fault("Heal").sees("Healthy");
+    }
+
+    @Test
+    void heal_afterTheStepThatLosesASite_bringsBackItsMembersAndItsLink() {
+        page.open(tour.link()).click(By.cssSelector("[aria-label='A site is lost']"));
+        step("Lose site b").counts(".node.bad", 3);
+
+        page.click(By.xpath("//*[@aria-label='Faults of site b']/button[normalize-space()='Heal']"));
+
+        page.counts(".fault", 0).counts(".links .up", 2).sees("Healthy");
     }
 
     /** Clicks a button of site a, once the previous fault has taken effect. */

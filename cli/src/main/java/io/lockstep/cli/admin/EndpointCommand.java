@@ -5,9 +5,11 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.CatchUpCheck;
 import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.command.SuggestedCommandRewriter;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.ResponsePrinter;
@@ -46,31 +48,31 @@ public abstract sealed class EndpointCommand extends ClientCommand {
     }
 
     /** One server's response, or the error if the call failed. */
-    record Answer<A>(String endpoint, @Nullable A message, String error, long tookNanos) {}
+    record Response<A>(String endpoint, @Nullable A message, String error, long tookNanos) {}
 
-    private <A> List<Answer<A>> askEach(KvClient client, Function<Endpoint, CompletableFuture<A>> question) {
-        List<CompletableFuture<Answer<A>>> answers = new ArrayList<>();
+    private <A> List<Response<A>> askEach(KvClient client, Function<Endpoint, CompletableFuture<A>> question) {
+        List<CompletableFuture<Response<A>>> responses = new ArrayList<>();
         Map<String, Endpoint> targets = targets(client);
         targets.forEach((name, endpoint) -> {
             long start = System.nanoTime();
-            answers.add(question.apply(endpoint)
-                    .handle((message, error) -> new Answer<>(
+            responses.add(question.apply(endpoint)
+                    .handle((message, error) -> new Response<>(
                             name, message, error == null ? "" : reason(error), System.nanoTime() - start)));
         });
-        return answers.stream()
+        return responses.stream()
                 .map(CompletableFuture::join)
-                .map(answer -> explain(client, answer, Objects.requireNonNull(targets.get(answer.endpoint()))))
+                .map(response -> explain(client, response, Objects.requireNonNull(targets.get(response.endpoint()))))
                 .toList();
     }
 
     /** Asks a server why it has refused a call. One that was silent for most of the timeout is not asked again. */
-    private <A> Answer<A> explain(KvClient client, Answer<A> answer, Endpoint endpoint) {
-        boolean wasRefused = answer.message() == null
+    private <A> Response<A> explain(KvClient client, Response<A> response, Endpoint endpoint) {
+        boolean wasRefused = response.message() == null
                 && !MemberNamesAndEndpoints.isSkipped(client, endpoint)
-                && answer.tookNanos() < 0.9 * connection.timeout(console()).toNanos();
+                && response.tookNanos() < 0.9 * connection.timeout(console()).toNanos();
         return wasRefused && new CatchUpCheck(connection, console()).isCatchingUp(endpoint)
-                ? new Answer<>(answer.endpoint(), null, CatchUpCheck.EXPLANATION, answer.tookNanos())
-                : answer;
+                ? new Response<>(response.endpoint(), null, CatchUpCheck.EXPLANATION, response.tookNanos())
+                : response;
     }
 
     private static String reason(Throwable error) {
@@ -88,22 +90,22 @@ public abstract sealed class EndpointCommand extends ClientCommand {
         return wholeCluster ? MemberNamesAndEndpoints.of(client) : connection.endpoints(console());
     }
 
-    private <A, R> List<R> known(List<Answer<A>> answers, BiFunction<String, A, R> row) {
+    private <A, R> List<R> known(List<Response<A>> responses, BiFunction<String, A, R> row) {
         List<R> known = new ArrayList<>();
-        for (Answer<A> answer : answers) {
-            if (answer.message() != null) {
-                known.add(row.apply(answer.endpoint(), answer.message()));
+        for (Response<A> response : responses) {
+            if (response.message() != null) {
+                known.add(row.apply(response.endpoint(), response.message()));
             }
         }
         return known;
     }
 
     /** Reports the servers that did not answer, and returns the exit code. */
-    private <A> int report(List<Answer<A>> answers, String what) {
+    private <A> int report(List<Response<A>> responses, String what) {
         int exitCode = CommandFailed.DONE;
-        for (Answer<A> answer : answers) {
-            if (answer.message() == null) {
-                console().error("cannot get the " + what + " of " + answer.endpoint() + ": " + answer.error());
+        for (Response<A> response : responses) {
+            if (response.message() == null) {
+                console().error("cannot get the " + what + " of " + response.endpoint() + ": " + response.error());
                 exitCode = CommandFailed.FAILED;
             }
         }
@@ -122,8 +124,9 @@ public abstract sealed class EndpointCommand extends ClientCommand {
         }
 
         /** Returns the variant of this command that {@code kv status} runs, which prints a table of all members. */
-        public static Status ofCluster(Console console) {
+        public static Status ofCluster(Console console, ConnectionOptions connection) {
             Status status = new Status(console);
+            status.connection = connection;
             status.wholeCluster = true;
             status.output.given = Format.table;
             status.hasNotes = true;
@@ -132,20 +135,22 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answers = super.askEach(client, client.maintenance()::status);
-            List<ResponsePrinter.EndpointStatus> known = super.known(answers, ResponsePrinter.EndpointStatus::new);
+            var responses = super.askEach(client, client.maintenance()::status);
+            List<ResponsePrinter.EndpointStatus> known = super.known(responses, ResponsePrinter.EndpointStatus::new);
             output.printer().status(out, known);
             if (hasNotes) {
                 List<Optional<StatusResponse>> statuses =
                         known.stream().map(each -> Optional.of(each.status())).toList();
-                StatusWarnings.of(statuses, at -> known.get(at).endpoint()).forEach(console()::note);
+                // The advice must not compact the local cluster, or the one that the environment names.
+                StatusWarnings.of(statuses, at -> known.get(at).endpoint())
+                        .forEach(line -> console().note(SuggestedCommandRewriter.with(connection.typed(), line)));
             } else {
                 StatusWarnings.slowMembers(known.stream()
                                 .map(ResponsePrinter.EndpointStatus::status)
                                 .toList())
                         .forEach(console()::note);
             }
-            return super.report(answers, "status");
+            return super.report(responses, "status");
         }
     }
 
@@ -165,14 +170,14 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answers = super.askEach(client, client.maintenance()::defragment);
+            var responses = super.askEach(client, client.maintenance()::defragment);
             int exitCode = CommandFailed.DONE;
-            for (var answer : answers) {
-                if (answer.message() != null) {
-                    out.line("Finished defragmenting etcd member[" + answer.endpoint() + "]");
+            for (var response : responses) {
+                if (response.message() != null) {
+                    out.line("Finished defragmenting etcd member[" + response.endpoint() + "]");
                 } else {
                     console()
-                            .error("Failed to defragment etcd member[" + answer.endpoint() + "] (" + answer.error()
+                            .error("Failed to defragment etcd member[" + response.endpoint() + "] (" + response.error()
                                     + ")");
                     exitCode = CommandFailed.FAILED;
                 }
@@ -200,10 +205,11 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answers = super.askEach(client, endpoint -> client.maintenance().hashKv(endpoint, revision));
-            List<ResponsePrinter.EndpointHash> known = super.known(answers, ResponsePrinter.EndpointHash::new);
+            var responses =
+                    super.askEach(client, endpoint -> client.maintenance().hashKv(endpoint, revision));
+            List<ResponsePrinter.EndpointHash> known = super.known(responses, ResponsePrinter.EndpointHash::new);
             output.printer().hashes(out, known);
-            return super.report(answers, "hash");
+            return super.report(responses, "hash");
         }
     }
 
@@ -224,17 +230,18 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answers = super.askEach(client, endpoint -> check(client, endpoint));
-            List<ResponsePrinter.EndpointHealth> results = answers.stream()
-                    .map(answer -> new ResponsePrinter.EndpointHealth(
-                            answer.endpoint(),
-                            "".equals(answer.message()),
-                            answer.tookNanos(),
-                            Objects.requireNonNullElse(answer.message(), answer.error())))
+            var responses = super.askEach(client, endpoint -> check(client, endpoint));
+            List<ResponsePrinter.EndpointHealth> results = responses.stream()
+                    .map(response -> new ResponsePrinter.EndpointHealth(
+                            response.endpoint(),
+                            "".equals(response.message()),
+                            response.tookNanos(),
+                            Objects.requireNonNullElse(response.message(), response.error())))
                     .toList();
             output.printer().health(out, results);
-            long silent =
-                    answers.stream().filter(answer -> answer.message() == null).count();
+            long silent = responses.stream()
+                    .filter(response -> response.message() == null)
+                    .count();
             if (silent > 0) {
                 console().error(silent + " of " + results.size() + " servers cannot read with a quorum");
             } else if (results.stream().allMatch(ResponsePrinter.EndpointHealth::healthy)) {

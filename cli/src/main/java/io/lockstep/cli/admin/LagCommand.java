@@ -93,16 +93,16 @@ final class LagCommand implements Callable<Integer> {
         boolean allAnswer = true;
         try (KvClient client = connection.open(console, false)) {
             Map<String, Endpoint> members = members(client);
-            for (int look = 0; count == 0 || look < count; look++) {
-                if (look > 0) {
+            for (int round = 0; count == 0 || round < count; round++) {
+                if (round > 0) {
                     Thread.sleep(interval.toMillis());
                 }
                 KvClient quick = client.withTimeout(timeout(interval));
                 CompletableFuture<Optional<Source>> source = source(quick, members.values());
                 CompletableFuture<List<SharedPrefix>> shares = SharedPrefixStatusReader.forDisplay(quick);
-                List<MemberStatus> looks = looks(quick, members);
-                allAnswer = looks.stream().allMatch(each -> each.status() != null);
-                draw(looks, source.join(), shares.join());
+                List<MemberStatus> statuses = statuses(quick, members);
+                allAnswer = statuses.stream().allMatch(each -> each.status() != null);
+                draw(statuses, source.join(), shares.join());
             }
         }
         return allAnswer ? CommandFailed.DONE : CommandFailed.FAILED;
@@ -135,7 +135,7 @@ final class LagCommand implements Callable<Integer> {
         return found.isEmpty() ? connection.endpoints(console) : found;
     }
 
-    private static List<MemberStatus> looks(KvClient client, Map<String, Endpoint> members) {
+    private static List<MemberStatus> statuses(KvClient client, Map<String, Endpoint> members) {
         List<CompletableFuture<MemberStatus>> asked = new ArrayList<>();
         members.forEach((name, endpoint) -> asked.add(
                 client.maintenance().status(endpoint).handle((status, failure) -> new MemberStatus(name, status))));
@@ -151,7 +151,7 @@ final class LagCommand implements Callable<Integer> {
                                         new Source(new SiteStatusReader(console).name(source.endpoints()), link)))));
     }
 
-    private void draw(List<MemberStatus> looks, Optional<Source> source, List<SharedPrefix> shares) {
+    private void draw(List<MemberStatus> statuses, Optional<Source> source, List<SharedPrefix> shares) {
         boolean again = drawnLines > 0;
         if (console.colour() && again) {
             console.out().print("\u001b[" + drawnLines + "A\u001b[J");
@@ -159,20 +159,20 @@ final class LagCommand implements Callable<Integer> {
         if (console.colour() || !again) {
             line(String.format(ROW, "ENDPOINT", "ROLE", "TERM", "APPLIED", "LAG", "REVISION", "STALENESS"));
         }
-        long farthest = looks.stream()
-                .filter(look -> look.status() != null)
-                .mapToLong(look -> look.status().getRaftAppliedIndex())
+        long farthest = statuses.stream()
+                .filter(member -> member.status() != null)
+                .mapToLong(member -> member.status().getRaftAppliedIndex())
                 .max()
                 .orElse(0);
-        for (MemberStatus look : looks) {
-            line(row(look, farthest));
+        for (MemberStatus member : statuses) {
+            line(row(member, farthest));
         }
         source.ifPresent(known -> line(row(known)));
         List<String> peers = shares.stream()
                 .flatMap(share -> share.peers().stream().map(peer -> row(share, peer)))
                 .toList();
         peers.forEach(this::line);
-        drawnLines = 1 + looks.size() + peers.size() + (source.isPresent() ? 1 : 0);
+        drawnLines = 1 + statuses.size() + peers.size() + (source.isPresent() ? 1 : 0);
         if (console.out().checkError()) {
             throw new CommandFailed(OutputBuffer.LOST);
         }
@@ -182,17 +182,17 @@ final class LagCommand implements Callable<Integer> {
         console.out().println(console.colour() ? text + "\u001b[K" : text);
     }
 
-    private String row(MemberStatus look, long farthest) {
-        StatusResponse status = look.status();
+    private String row(MemberStatus member, long farthest) {
+        StatusResponse status = member.status();
         if (status == null) {
-            return String.format(ROW, look.endpoint(), "-", "-", "-", "-", "-", console.bad("does not answer"));
+            return String.format(ROW, member.endpoint(), "-", "-", "-", "-", "-", console.bad("does not answer"));
         }
         long lag = farthest - status.getRaftAppliedIndex();
         boolean leads = status.getLeader() == status.getHeader().getMemberId();
         String role = leads ? "leader" : status.getIsLearner() ? "learner" : "follower";
         return String.format(
                 ROW,
-                look.endpoint(),
+                member.endpoint(),
                 status.getLeader() == 0 ? "no leader" : role,
                 Long.toUnsignedString(status.getRaftTerm()),
                 Long.toUnsignedString(status.getRaftAppliedIndex()),

@@ -83,21 +83,22 @@ abstract sealed class MemberCommand extends ClientCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            MemberAddResponse answer = InterruptibleWait.await(client.cluster().add(texts(peerUrls), learner));
+            MemberAddResponse response =
+                    InterruptibleWait.await(client.cluster().add(texts(peerUrls), learner));
             OutputBuffer added = console().buffer();
-            members().added(added, answer);
+            members().added(added, response);
             if (output.format == Format.simple) {
                 // Scripts that call the image's etcdctl look for etcd's names.
                 String prefix = "etcdctl".equals(console().environment().get("KV_ENTRY_POINT")) ? "ETCD_" : "LOCKSTEP_";
-                MemberPrinter.joinVariables(prefix, answer, RawArgumentBytes.text(name), texts(peerUrls))
+                MemberPrinter.joinVariables(prefix, response, RawArgumentBytes.text(name), texts(peerUrls))
                         .forEach(added::line);
             }
             tryPrint(added);
             if (output.format == Format.simple) {
                 // Keep the listen variables off standard output: a script that exports them would override the URLs of
                 // a settings file.
-                MemberPrinter.listenVariables(answer).forEach(console()::note);
-                MemberPrinter.nodeCommand(answer, RawArgumentBytes.text(name)).ifPresent(this::advise);
+                MemberPrinter.listenVariables(response).forEach(console()::note);
+                MemberPrinter.nodeCommand(response, RawArgumentBytes.text(name)).ifPresent(this::advise);
             }
             return CommandFailed.DONE;
         }
@@ -142,8 +143,8 @@ abstract sealed class MemberCommand extends ClientCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answer = InterruptibleWait.await(client.cluster().remove(id(member)));
-            return done(out, answer.getHeader(), answer.getMembersList(), "removed from");
+            var response = InterruptibleWait.await(client.cluster().remove(id(member)));
+            return done(out, response.getHeader(), response.getMembersList(), "removed from");
         }
     }
 
@@ -167,9 +168,9 @@ abstract sealed class MemberCommand extends ClientCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answer = InterruptibleWait.await(
+            var response = InterruptibleWait.await(
                     client.cluster().update(id(member), peerUrls == null ? List.of() : texts(peerUrls)));
-            return done(out, answer.getHeader(), answer.getMembersList(), "updated in");
+            return done(out, response.getHeader(), response.getMembersList(), "updated in");
         }
     }
 
@@ -184,8 +185,8 @@ abstract sealed class MemberCommand extends ClientCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answer = InterruptibleWait.await(client.cluster().promote(id(member)));
-            return done(out, answer.getHeader(), answer.getMembersList(), "promoted in");
+            var response = InterruptibleWait.await(client.cluster().promote(id(member)));
+            return done(out, response.getHeader(), response.getMembersList(), "promoted in");
         }
     }
 }

@@ -32,7 +32,7 @@ final class PerfCheckLoadGenerator {
     /** The statistics are guarded by this object: the client's threads update them, and the command reads them. */
     private final Map<String, Long> errors = new TreeMap<>();
 
-    private long answers;
+    private long responses;
     private double sumSeconds;
     private double sumSquares;
     private double slowestSeconds;
@@ -87,7 +87,7 @@ final class PerfCheckLoadGenerator {
         client.keys()
                 .async()
                 .put(prefix.concat(ByteString.copyFrom(random)), value, PutOptions.DEFAULT)
-                .whenComplete((answer, failure) -> ended(System.nanoTime() - begin, failure));
+                .whenComplete((response, failure) -> ended(System.nanoTime() - begin, failure));
     }
 
     private void ended(long nanos, @Nullable Throwable failure) {
@@ -96,7 +96,7 @@ final class PerfCheckLoadGenerator {
                 errors.merge(text(failure), 1L, Long::sum);
             } else {
                 double seconds = nanos / NANOS_PER_SECOND;
-                answers++;
+                responses++;
                 sumSeconds += seconds;
                 sumSquares += seconds * seconds;
                 slowestSeconds = Math.max(slowestSeconds, seconds);
@@ -112,8 +112,8 @@ final class PerfCheckLoadGenerator {
     }
 
     private synchronized Outcome outcome(double seconds) {
-        double mean = answers == 0 ? 0 : sumSeconds / answers;
-        double variance = answers == 0 ? 0 : Math.max(0, sumSquares / answers - mean * mean);
-        return new Outcome(answers / seconds, slowestSeconds, Math.sqrt(variance), Map.copyOf(errors));
+        double mean = responses == 0 ? 0 : sumSeconds / responses;
+        double variance = responses == 0 ? 0 : Math.max(0, sumSquares / responses - mean * mean);
+        return new Outcome(responses / seconds, slowestSeconds, Math.sqrt(variance), Map.copyOf(errors));
     }
 }

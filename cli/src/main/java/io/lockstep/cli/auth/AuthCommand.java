@@ -74,8 +74,8 @@ final class AuthCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answer = InterruptibleWait.await(client.auth().disable());
-            new AuthPrinter(output.format).done(out, answer.getHeader(), "Authentication Disabled");
+            var response = InterruptibleWait.await(client.auth().disable());
+            new AuthPrinter(output.format).done(out, response.getHeader(), "Authentication Disabled");
             return CommandFailed.DONE;
         }
     }

@@ -109,8 +109,8 @@ final class RoleCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answer = InterruptibleWait.await(client.auth().roleList());
-            new AuthPrinter(output.format).names(out, answer.getHeader(), "role", answer.getRolesList());
+            var response = InterruptibleWait.await(client.auth().roleList());
+            new AuthPrinter(output.format).names(out, response.getHeader(), "role", response.getRolesList());
             return CommandFailed.DONE;
         }
     }
@@ -165,10 +165,10 @@ final class RoleCommand {
         @Override
         public int run(KvClient client, OutputBuffer out) {
             KeyRange keys = range.of(key, end);
-            var answer = InterruptibleWait.await(
+            var response = InterruptibleWait.await(
                     client.auth().roleGrantPermission(RawArgumentBytes.text(role), type(), keys));
             new AuthPrinter(output.format)
-                    .done(out, answer.getHeader(), "Role " + RawArgumentBytes.text(role) + " updated");
+                    .done(out, response.getHeader(), "Role " + RawArgumentBytes.text(role) + " updated");
             return CommandFailed.DONE;
         }
     }
@@ -208,12 +208,13 @@ final class RoleCommand {
         @Override
         public int run(KvClient client, OutputBuffer out) {
             KeyRange keys = range.of(key, end);
-            var answer = InterruptibleWait.await(client.auth().roleRevokePermission(RawArgumentBytes.text(role), keys));
+            var response =
+                    InterruptibleWait.await(client.auth().roleRevokePermission(RawArgumentBytes.text(role), keys));
             String what = keys.end().isEmpty() ? "key " : "range ";
             new AuthPrinter(output.format)
                     .done(
                             out,
-                            answer.getHeader(),
+                            response.getHeader(),
                             "Permission of " + what + AuthPrinter.keys(keys.key(), keys.end())
                                     + " is revoked from role " + RawArgumentBytes.text(role));
             return CommandFailed.DONE;

@@ -75,11 +75,11 @@ final class UserCommand {
                 throw CommandFailed.usage("the user's name is empty");
             }
             Auth auth = client.auth();
-            var answer = InterruptibleWait.await(
+            var response = InterruptibleWait.await(
                     noPassword
                             ? auth.userAddWithoutPassword(name)
                             : auth.userAdd(name, colon < 0 ? fresh(name) : text.substring(colon + 1)));
-            new AuthPrinter(output.format).done(out, answer.getHeader(), "User " + name + " created");
+            new AuthPrinter(output.format).done(out, response.getHeader(), "User " + name + " created");
             return CommandFailed.DONE;
         }
 
@@ -104,9 +104,9 @@ final class UserCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answer = InterruptibleWait.await(client.auth().userDelete(RawArgumentBytes.text(user)));
+            var response = InterruptibleWait.await(client.auth().userDelete(RawArgumentBytes.text(user)));
             new AuthPrinter(output.format)
-                    .done(out, answer.getHeader(), "User " + RawArgumentBytes.text(user) + " deleted");
+                    .done(out, response.getHeader(), "User " + RawArgumentBytes.text(user) + " deleted");
             return CommandFailed.DONE;
         }
     }
@@ -128,14 +128,14 @@ final class UserCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answer = InterruptibleWait.await(client.auth().userGet(RawArgumentBytes.text(user)));
+            var response = InterruptibleWait.await(client.auth().userGet(RawArgumentBytes.text(user)));
             AuthPrinter printer = new AuthPrinter(output.format);
             if (!detail) {
-                printer.user(out, RawArgumentBytes.text(user), answer);
+                printer.user(out, RawArgumentBytes.text(user), response);
                 return CommandFailed.DONE;
             }
             out.line("User: " + RawArgumentBytes.text(user));
-            for (String role : answer.getRolesList()) {
+            for (String role : response.getRolesList()) {
                 out.line("");
                 printer.role(out, role, InterruptibleWait.await(client.auth().roleGet(role)));
             }
@@ -154,8 +154,8 @@ final class UserCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answer = InterruptibleWait.await(client.auth().userList());
-            new AuthPrinter(output.format).names(out, answer.getHeader(), "user", answer.getUsersList());
+            var response = InterruptibleWait.await(client.auth().userList());
+            new AuthPrinter(output.format).names(out, response.getHeader(), "user", response.getUsersList());
             return CommandFailed.DONE;
         }
     }
@@ -186,8 +186,8 @@ final class UserCommand {
         public int run(KvClient client, OutputBuffer out) {
             String name = RawArgumentBytes.text(user);
             String password = PasswordReader.readNew(console(), name, asking.interactive);
-            var answer = InterruptibleWait.await(client.auth().userChangePassword(name, password));
-            new AuthPrinter(output.format).done(out, answer.getHeader(), "Password updated");
+            var response = InterruptibleWait.await(client.auth().userChangePassword(name, password));
+            new AuthPrinter(output.format).done(out, response.getHeader(), "Password updated");
             return CommandFailed.DONE;
         }
     }
@@ -225,9 +225,9 @@ final class UserCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answer = InterruptibleWait.await(
+            var response = InterruptibleWait.await(
                     client.auth().userGrantRole(RawArgumentBytes.text(user), RawArgumentBytes.text(role)));
-            done(out, answer.getHeader(), "granted to");
+            done(out, response.getHeader(), "granted to");
             return CommandFailed.DONE;
         }
     }
@@ -243,9 +243,9 @@ final class UserCommand {
 
         @Override
         public int run(KvClient client, OutputBuffer out) {
-            var answer = InterruptibleWait.await(
+            var response = InterruptibleWait.await(
                     client.auth().userRevokeRole(RawArgumentBytes.text(user), RawArgumentBytes.text(role)));
-            done(out, answer.getHeader(), "revoked from");
+            done(out, response.getHeader(), "revoked from");
             return CommandFailed.DONE;
         }
     }

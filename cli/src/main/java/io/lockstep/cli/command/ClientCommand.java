@@ -93,6 +93,11 @@ public abstract class ClientCommand implements Callable<Integer> {
         return format != Format.table;
     }
 
+    /** Whether the command also has {@code -w protobuf}. */
+    public boolean printsProtobuf() {
+        return false;
+    }
+
     private KvClient open() {
         return console.shared().isPresent()
                 ? console.shared().get().client(console, connection, readsInput())

@@ -16,8 +16,8 @@ public final class ConfirmationPrompt {
         console.err().print(question + " [y/N] ");
         console.err().flush();
         try (ProgressIndicator _ = ProgressIndicator.paused(console)) {
-            String answer = console.lines().next("").orElse("").strip().toLowerCase(Locale.ROOT);
-            return answer.equals("y") || answer.equals("yes");
+            String response = console.lines().next("").orElse("").strip().toLowerCase(Locale.ROOT);
+            return response.equals("y") || response.equals("yes");
         } catch (IOException unreadable) {
             throw new UncheckedIOException("cannot read the answer", unreadable);
         }

@@ -59,7 +59,7 @@ public final class EtcdctlOptions {
     long maxRequestBytes;
 
     @Option(names = "--max-recv-bytes", hidden = true)
-    long maxAnswerBytes;
+    long maxResponseBytes;
 
     /** Fills in missing options from the shell. */
     public void inherit(EtcdctlOptions shell) {

@@ -11,16 +11,16 @@ import java.util.concurrent.ExecutionException;
 public final class InterruptibleWait {
     private InterruptibleWait() {}
 
-    public static <A> A await(CompletableFuture<A> answer) {
+    public static <A> A await(CompletableFuture<A> response) {
         try {
-            return answer.get();
+            return response.get();
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof RuntimeException known) {
                 throw known;
             }
             throw new IllegalStateException(failed.getCause());
         } catch (InterruptedException ended) {
-            answer.cancel(false);
+            response.cancel(false);
             throw interrupted();
         }
     }

@@ -3,6 +3,7 @@ package io.lockstep.cli.command;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.ResponsePrinter;
 import io.lockstep.cli.usage.BooleanConverter;
+import io.lockstep.cli.usage.CommandFailed;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -13,8 +14,8 @@ public final class OutputOptions {
     @Option(
             names = {"-w", "--write-out"},
             paramLabel = "FORMAT",
-            description = "The output format: simple, json, fields or table (table only for endpoint and member list)."
-                    + " Default: ETCDCTL_WRITE_OUT, or simple.")
+            description = "The output format: simple, json, fields, table (only for endpoint and member list) or"
+                    + " protobuf (only for get, put, del, txn and watch). Default: ETCDCTL_WRITE_OUT, or simple.")
     public @Nullable Format given;
 
     /** The output format. It is valid only after {@link #choose}. */
@@ -31,11 +32,15 @@ public final class OutputOptions {
      */
     void choose(ClientCommand command) {
         Console console = command.console();
+        if (given == Format.protobuf && !command.printsProtobuf()) {
+            throw CommandFailed.usage("-w protobuf is only for get, put, del, txn and watch: leave it out here");
+        }
         if (given != null) {
             format = given;
         } else if (EnvironmentVariables.has(console, "WRITE_OUT")) {
             Format preferred = EnvironmentVariables.read(console, "WRITE_OUT", new Named());
-            format = command.supportsFormat(preferred) ? preferred : Format.simple;
+            boolean isOffered = preferred != Format.protobuf || command.printsProtobuf();
+            format = isOffered && command.supportsFormat(preferred) ? preferred : Format.simple;
         }
         isHexGiven = hex;
         hex = hex
@@ -59,7 +64,7 @@ public final class OutputOptions {
                     return format;
                 }
             }
-            throw new TypeConversionException("is none of simple, json, fields, table");
+            throw new TypeConversionException("is none of simple, json, fields, table, protobuf");
         }
     }
 

@@ -10,7 +10,7 @@ public final class SuggestedCommandRewriter {
      * cluster to use.
      */
     private static final Pattern COMMAND = Pattern.compile(
-            "\"(kv (?:get|del|compact|defrag|endpoint|alarm|member|lease|user|role|auth|conflicts) [^\"]*)\"");
+            "\"(kv (?:get|del|compact|defrag|endpoint|alarm|member|lease|user|role|auth|conflicts|upgrade) [^\"]*)\"");
 
     private SuggestedCommandRewriter() {}
 

@@ -53,31 +53,31 @@ public record TimeToRevisionLookup(KvClient client, Consistency consistency, Con
 
     private long lookUp(long millis, AmbiguousTimeError ambiguity) {
         long sentMillis = System.currentTimeMillis();
-        RevisionAtResponse answer = ask(millis);
-        compareClocks(sentMillis, answer, ambiguity.point());
-        if (answer.getPassedOverMillis() != 0) {
+        RevisionAtResponse response = ask(millis);
+        compareClocks(sentMillis, response, ambiguity.point());
+        if (response.getPassedOverMillis() != 0) {
             console.note("a leader's clock was ahead, so times in the future, such as "
-                    + TimestampFormat.of(answer.getPassedOverMillis()) + ", were ignored");
+                    + TimestampFormat.of(response.getPassedOverMillis()) + ", were ignored");
         }
-        if (answer.getCandidatesCount() > 0) {
-            throw ambiguity.refusal(answer.getCandidatesList(), console);
+        if (response.getCandidatesCount() > 0) {
+            throw ambiguity.refusal(response.getCandidatesList(), console);
         }
-        if (answer.getEarliest()) {
+        if (response.getEarliest()) {
             console.note(
                     "two leaders' clocks differed a little at that time, so kv uses the earliest revision that matches");
         }
-        if (answer.getNextMillis() == 0 && !consistency.equals(Consistency.linearizable())) {
+        if (response.getNextMillis() == 0 && !consistency.equals(Consistency.linearizable())) {
             console.note("the member that answered has no change after that time, so it may also lack some before it");
         }
-        return answer.getRevision();
+        return response.getRevision();
     }
 
     /**
      * Warns if this machine's clock and the cluster's differ; either may be the wrong one. Fails if the time is in the
      * past here but in the future for the cluster, since it then selects no revision.
      */
-    private void compareClocks(long sentMillis, RevisionAtResponse answer, TimeOrRevision point) {
-        long theirs = answer.getClusterMillis();
+    private void compareClocks(long sentMillis, RevisionAtResponse response, TimeOrRevision point) {
+        long theirs = response.getClusterMillis();
         long ours = System.currentTimeMillis();
         if (theirs == 0 || (theirs >= sentMillis - CLOCK_ERROR_MILLIS && theirs <= ours + CLOCK_ERROR_MILLIS)) {
             return;
@@ -85,11 +85,11 @@ public record TimeToRevisionLookup(KvClient client, Consistency consistency, Con
         String clocks = "this machine's clock says " + TimestampFormat.of(ours) + ", but the cluster's "
                 + TimestampFormat.of(theirs);
         long millis = Objects.requireNonNull(point.time()).toEpochMilli();
-        boolean isNewest = answer.getRevision() != 0 && answer.getNextMillis() == 0;
+        boolean isNewest = response.getRevision() != 0 && response.getNextMillis() == 0;
         if (isNewest && millis > theirs && millis < sentMillis - CLOCK_ERROR_MILLIS) {
             throw new CommandFailed(clocks + ", where " + point.inWords()
                     + " is in the future: correct the clock that is wrong, or give " + point.option()
-                    + " a revision; the newest is " + answer.getRevision());
+                    + " a revision; the newest is " + response.getRevision());
         }
         console.note(clocks + ": changes are stamped with the cluster's time");
     }

@@ -65,19 +65,24 @@ final class DelCommand extends ClientCommand {
     }
 
     @Override
+    public boolean printsProtobuf() {
+        return true;
+    }
+
+    @Override
     public int run(KvClient client, OutputBuffer out) {
         if (end != null && !range && (console().terminal() || console().isInteractive())) {
             warnAndWait(end);
         }
         ack.checkServer(client);
-        DeleteRangeResponse answer = InterruptibleWait.await(client.raw().delete(request()));
-        if (answer.getHeader().hasRevisionKnown() && output.format == Format.simple) {
+        DeleteRangeResponse response = InterruptibleWait.await(client.raw().delete(request()));
+        if (response.getHeader().hasRevisionKnown() && output.format == Format.simple) {
             out.line("accepted"); // the number of deleted keys is not known yet
         } else {
-            output.printer().delete(out, answer);
-            explain(client, answer.getDeleted());
+            output.printer().delete(out, response);
+            explain(client, response.getDeleted());
         }
-        return AckOption.report(answer.getHeader(), client, console());
+        return AckOption.report(response.getHeader(), client, console());
     }
 
     /** As etcdctl does, because the user may have meant two keys. A script has nobody who could interrupt it. */

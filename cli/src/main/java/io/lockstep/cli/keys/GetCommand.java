@@ -163,7 +163,7 @@ final class GetCommand extends ClientCommand {
         if (keysOnly && valueOnly) {
             noteNoEffect("--keys-only reads no values, so --print-value-only prints empty lines");
         }
-        if (output.isHexGiven() && (output.format == Format.json || output.format == Format.fields)) {
+        if (output.isHexGiven() && output.format != Format.simple && output.format != Format.table) {
             noteNoEffect("--hex has no effect with -w " + output.format);
         }
     }
@@ -202,14 +202,19 @@ final class GetCommand extends ClientCommand {
     }
 
     @Override
+    public boolean printsProtobuf() {
+        return true;
+    }
+
+    @Override
     public int run(KvClient client, OutputBuffer out) {
         if (point != null) {
             revision = new TimeToRevisionLookup(client, consistency, console())
                     .revisionAt(point, "only a backup or an archive has older values");
         }
-        RangeResponse answer;
+        RangeResponse response;
         try {
-            answer = read(client);
+            response = read(client);
         } catch (ClientException failed) {
             long atLeast = request().getMinRevision();
             if (ErrorExplainer.isFutureRevision(failed) && atLeast > Math.max(0, revision)) {
@@ -221,47 +226,47 @@ final class GetCommand extends ClientCommand {
             throw failed;
         }
         if (raw) {
-            if (answer.getKvsCount() == 0) {
+            if (response.getKvsCount() == 0) {
                 throw new CommandFailed("there is no key " + RawArgumentBytes.quoted(key)
                         + (revision > 0 ? " at revision " + revision : "")
                         + (filters.isAnyGiven() ? " that passes the filters for revisions" : ""));
             }
-            out.addLines(answer.getKvs(0).getValue());
+            out.addLines(response.getKvs(0).getValue());
         } else if (countOnly && output.format == Format.simple) {
             // etcdctl refuses --count-only in the simple format, and demands -w fields. Here the count is printed.
-            out.line(Long.toString(answer.getCount()));
+            out.line(Long.toString(response.getCount()));
         } else {
-            output.format.printer(output.hex, valueOnly).get(out, answer);
+            output.format.printer(output.hex, valueOnly).get(out, response);
         }
-        if (answer.getCount() == 0 && revision <= 0 && keys.isSingle(end)) {
+        if (response.getCount() == 0 && revision <= 0 && keys.isSingle(end)) {
             new MissingPrefixFlagHint(client, console()).ofKey(key);
-        } else if (answer.getCount() == 0 && keys.prefix) {
+        } else if (response.getCount() == 0 && keys.prefix) {
             new MissingPrefixFlagHint(client, console()).ofPrefix(key);
-        } else if (answer.getCount() == 0 && end != null && console().terminal()) {
+        } else if (response.getCount() == 0 && end != null && console().terminal()) {
             console()
                     .note("kv: no key is in the range from " + RawArgumentBytes.quoted(key) + " up to "
                             + RawArgumentBytes.quoted(end) + ": a second word is the end of a range, not another key");
         }
         if (showStaleness) {
-            console().note(ResponseHeaderNotes.staleness(answer.getHeader(), client));
+            console().note(ResponseHeaderNotes.staleness(response.getHeader(), client));
         }
         return CommandFailed.DONE;
     }
 
     /** Reads the range. The simple format prints keys as they arrive, and leaves them out of the returned response. */
     private RangeResponse read(KvClient client) {
-        RangeResponse.Builder answer = RangeResponse.newBuilder();
+        RangeResponse.Builder response = RangeResponse.newBuilder();
         client.raw().scan(request(), chunk -> {
             if (output.format == Format.simple && !raw) {
                 OutputBuffer keys = console().buffer();
                 output.format.printer(output.hex, valueOnly).get(keys, chunk);
                 print(keys);
-                answer.mergeFrom(chunk).clearKvs();
+                response.mergeFrom(chunk).clearKvs();
             } else {
-                answer.mergeFrom(chunk);
+                response.mergeFrom(chunk);
             }
         });
-        return answer.build();
+        return response.build();
     }
 
     RangeRequest request() {

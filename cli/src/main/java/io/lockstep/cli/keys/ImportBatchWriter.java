@@ -115,7 +115,7 @@ final class ImportBatchWriter {
                 granted.put(id, client.leases().grant(ttls.getOrDefault(id, 0L), wanted));
             }
         });
-        granted.forEach(
-                (id, answer) -> leases.put(id, InterruptibleWait.await(answer).getID()));
+        granted.forEach((id, response) ->
+                leases.put(id, InterruptibleWait.await(response).getID()));
     }
 }

@@ -53,6 +53,6 @@ record MissingPrefixFlagHint(KvClient client, Console console) {
         GetOptions counting = GetOptions.DEFAULT.withPrefix().countOnly().consistency(Consistency.stale());
         return InterruptibleWait.await(client.raw()
                 .range(counting.toRequest(RawArgumentBytes.of(prefix)))
-                .handle((answer, failure) -> answer == null ? 0 : answer.getCount()));
+                .handle((response, failure) -> response == null ? 0 : response.getCount()));
     }
 }

@@ -3,6 +3,9 @@ package io.lockstep.cli.keys;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.InterruptibleWait;
@@ -12,7 +15,9 @@ import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.LeaseIdParser;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.cli.usage.TtlSecondsConverter;
+import io.lockstep.client.Compare;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.Txn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +39,7 @@ import picocli.CommandLine.Parameters;
             "  kv put greeting hello --prev-kv        also prints the previous value",
             "  kv put greeting hello --ack all        returns when every member has applied the write",
             "  kv put session/7 anna --ttl 30m        the key is deleted after 30 minutes",
+            "  kv put owner anna --if-mod-rev 0       writes only if the key does not exist",
             "  kv put logo < logo.png                 the value comes from a file",
             "  kv put -- -key -value                  a key and a value that begin with -"
         })
@@ -69,6 +75,14 @@ final class PutCommand extends ClientCommand {
     @Option(names = "--ignore-lease", description = "Keep the key's current lease.")
     boolean keepLease;
 
+    @Option(
+            names = "--if-mod-rev",
+            paramLabel = "N",
+            description = "Write only if the key's mod_revision is still N, and otherwise exit with 75. With 0, write"
+                    + " only if the key does not exist.")
+    @Nullable
+    Long modRevision;
+
     @Mixin
     AckOption ack = new AckOption();
 
@@ -93,6 +107,12 @@ final class PutCommand extends ClientCommand {
         if (ttlSeconds != null && (keepLease || lease != null)) {
             throw CommandFailed.usage("--ttl gives the key a lease: leave --lease and --ignore-lease out");
         }
+        if (modRevision != null && modRevision < 0) {
+            throw CommandFailed.usage("--if-mod-rev is " + modRevision + "; it must be 0 (no such key) or more");
+        }
+        if (modRevision != null && ack.kind == AckOption.Kind.accepted) {
+            throw CommandFailed.usage("--ack accepted returns before --if-mod-rev is checked: leave --ack out");
+        }
         leaseId();
     }
 
@@ -102,14 +122,47 @@ final class PutCommand extends ClientCommand {
     }
 
     @Override
+    public boolean printsProtobuf() {
+        return true;
+    }
+
+    @Override
     public int run(KvClient client, OutputBuffer out) {
         ack.checkServer(client);
-        PutResponse answer = InterruptibleWait.await(client.raw().put(request()));
-        output.printer().put(out, answer);
+        PutResponse response = modRevision == null
+                ? InterruptibleWait.await(client.raw().put(request()))
+                : putIfUnchanged(client, modRevision);
+        output.printer().put(out, response);
         if ("-".equals(value) && console().terminal()) {
             console().note("kv: the value is now \"-\"; to read it from standard input, leave VALUE out");
         }
-        return AckOption.report(answer.getHeader(), client, console());
+        return AckOption.report(response.getHeader(), client, console());
+    }
+
+    private PutResponse putIfUnchanged(KvClient client, long expected) {
+        PutRequest.Builder put = request().toBuilder().clearAck().clearTtl();
+        if (ttlSeconds != null) {
+            // A put inside a transaction can't have a TTL, so the key gets a lease of its own.
+            put.setLease(InterruptibleWait.await(client.leases().grant(ttlSeconds, 0))
+                    .getID());
+        }
+        TxnRequest txn = Txn.when(Compare.modRevision(put.getKey()).equalTo(expected)).toRequest().toBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put))
+                .setAck(ack.wire())
+                .build();
+        TxnResponse response = InterruptibleWait.await(client.raw().txn(txn));
+        if (response.getSucceeded()) {
+            return response.getResponses(0).getResponsePut().toBuilder()
+                    .setHeader(response.getHeader())
+                    .build();
+        }
+        if (ttlSeconds != null) {
+            // A script that polls must not pile up leases. If this call fails, the lease expires by itself.
+            InterruptibleWait.await(client.leases().revoke(put.getLease()).handle((revoked, failure) -> true));
+        }
+        throw CommandFailed.conflict("nothing was written: the key " + RawArgumentBytes.quoted(key)
+                + (expected == 0 ? " exists already" : " does not have the mod_revision " + expected)
+                + "; read it with \"kv get KEY -w json\"");
     }
 
     PutRequest request() {

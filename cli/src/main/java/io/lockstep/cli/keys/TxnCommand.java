@@ -50,6 +50,11 @@ final class TxnCommand extends ClientCommand {
     }
 
     @Override
+    public boolean printsProtobuf() {
+        return true;
+    }
+
+    @Override
     public int run(KvClient client, OutputBuffer out) {
         TxnRequest request;
         try (ProgressIndicator _ = ProgressIndicator.paused(console())) {

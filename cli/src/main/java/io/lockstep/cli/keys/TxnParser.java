@@ -166,6 +166,10 @@ final class TxnParser {
                     throw new IllegalArgumentException(
                             "a put inside a transaction can't have --ttl: use \"kv lease grant\" and --lease");
                 }
+                if (put.modRevision != null) {
+                    throw new IllegalArgumentException("a put inside a transaction can't have --if-mod-rev: write the"
+                            + " condition mod(\"KEY\") = \"" + put.modRevision + "\" in the first section");
+                }
                 refuseAck(put.ack);
                 request.setRequestPut(put.request());
             }
@@ -198,7 +202,8 @@ final class TxnParser {
         }
     }
 
-    private static <C extends ClientCommand> C parse(C command, List<String> words) {
+    /** Parses a request whose first word is the name of the command. */
+    static <C extends ClientCommand> C parse(C command, List<String> words) {
         try {
             BooleanConverter.into(new CommandLine(command))
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -208,7 +213,7 @@ final class TxnParser {
             throw new IllegalArgumentException(RawArgumentBytes.text(UsageErrorMessages.of(bad)), bad);
         }
         if (command.connection.endpoints != null || command.connection.isLocal()) {
-            throw new IllegalArgumentException("a request can't name a cluster; give the option to \"kv txn\" itself");
+            throw new IllegalArgumentException("a request can't name a cluster; give the option on the command line");
         }
         command.check();
         return command;

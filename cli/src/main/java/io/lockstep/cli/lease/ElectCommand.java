@@ -129,9 +129,9 @@ final class ElectCommand extends ClientCommand {
         }
     }
 
-    private void print(RangeResponse answer) {
+    private void print(RangeResponse response) {
         OutputBuffer line = console().buffer();
-        output.printer().get(line, answer);
+        output.printer().get(line, response);
         if (listen) {
             print(line);
         } else {

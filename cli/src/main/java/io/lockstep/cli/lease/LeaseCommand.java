@@ -147,19 +147,19 @@ final class LeaseCommand {
             LeasePrinter printer = new LeasePrinter(output.format);
             long ttlSeconds = 0;
             while (true) {
-                LeaseKeepAliveResponse answer = renew(client, id, ttlSeconds);
-                ttlSeconds = answer.getTTL();
+                LeaseKeepAliveResponse response = renew(client, id, ttlSeconds);
+                ttlSeconds = response.getTTL();
                 if (ttlSeconds <= 0) {
                     LeasePrinter.ended(out, id);
                     throw new CommandFailed("the lease " + lease + " has ended with its keys, or never existed:"
                             + " \"kv lease grant SECONDS\" creates a new one");
                 }
                 if (once) {
-                    printer.keptAlive(out, answer);
+                    printer.keptAlive(out, response);
                     return CommandFailed.DONE;
                 }
                 OutputBuffer line = console().buffer();
-                printer.keptAlive(line, answer);
+                printer.keptAlive(line, response);
                 print(line, "the lease " + lease + " is not renewed any more");
                 pause(ttlSeconds);
             }
@@ -167,18 +167,18 @@ final class LeaseCommand {
 
         /** @param ttlSeconds the TTL from the last renewal, a third of which has passed; 0 before the first renewal */
         private LeaseKeepAliveResponse renew(KvClient client, long id, long ttlSeconds) {
-            CompletableFuture<LeaseKeepAliveResponse> answer = client.leases().keepAliveOnce(id);
+            CompletableFuture<LeaseKeepAliveResponse> response = client.leases().keepAliveOnce(id);
             if (ttlSeconds == 0) {
-                return InterruptibleWait.await(answer);
+                return InterruptibleWait.await(response);
             }
             try {
-                if (!InterruptibleWait.await(answer.thenApply(inTime -> true)
+                if (!InterruptibleWait.await(response.thenApply(inTime -> true)
                         .completeOnTimeout(false, ttlSeconds * 2000 / 3, TimeUnit.MILLISECONDS))) {
                     console()
                             .error("the lease " + lease
                                     + " was not renewed in time, and may have expired; still trying");
                 }
-                return InterruptibleWait.await(answer);
+                return InterruptibleWait.await(response);
             } catch (ClientException failed) {
                 throw new CommandFailed("the lease " + lease + " is not renewed any more: " + failed.reason()
                         + "; see \"kv endpoint status\", then run the command again");

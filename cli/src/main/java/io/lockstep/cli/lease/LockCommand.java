@@ -1,5 +1,6 @@
 package io.lockstep.cli.lease;
 
+import io.grpc.Status;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
@@ -7,8 +8,10 @@ import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.cli.usage.TtlSecondsConverter;
+import io.lockstep.client.Busy;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
@@ -49,7 +52,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  kv lock jobs                             holds the lock until Ctrl-C",
-            "  kv lock jobs --ttl 60 ./nightly.sh -v    holds the lock while the script runs"
+            "  kv lock jobs --ttl 60 ./nightly.sh -v    holds the lock while the script runs",
+            "  kv lock jobs --wait 0 ./nightly.sh       runs the script only if the lock is free"
         })
 final class LockCommand extends ClientCommand {
     private static final String KEY_VARIABLE = "ETCD_LOCK_KEY";
@@ -78,6 +82,14 @@ final class LockCommand extends ClientCommand {
             converter = TtlSecondsConverter.class,
             description = "If this process dies, the lock is released after this many seconds. Default: 10.")
     long ttlSeconds;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = DurationConverter.OrZero.class,
+            description = "If others still hold the lock after this time, such as 30s or 0, exit with 75 and don't run"
+                    + " COMMAND. Default: no limit.")
+    Duration maxWait = FOREVER;
 
     /** Takes all words from the command's name on, so that none of them is mistaken for an option of kv. */
     static final class RemainingWords implements IParameterConsumer {
@@ -144,7 +156,15 @@ final class LockCommand extends ClientCommand {
             try {
                 return work.applyAsInt(lease);
             } catch (ClientException | CommandFailed failed) {
-                throw revokedBySignal.get() ? InterruptibleWait.interrupted() : failed;
+                if (revokedBySignal.get()) {
+                    throw InterruptibleWait.interrupted();
+                }
+                if (failed instanceof ClientException ended && ended.code() == Status.Code.CANCELLED) {
+                    throw new CommandFailed(
+                            "stopped waiting, because " + ended.reason()
+                                    + "; see \"kv endpoint status\" and try again, with a longer --ttl if the cluster was down or slow");
+                }
+                throw failed;
             } finally {
                 InterruptibleWait.removeShutdownHook(hook);
             }
@@ -153,7 +173,10 @@ final class LockCommand extends ClientCommand {
 
     private Lock acquire(KvClient client, Lease lease) {
         try (ProgressIndicator _ = ProgressIndicator.of(console(), "waiting for the lock")) {
-            return client.keys().lock(RawArgumentBytes.text(name), lease, FOREVER);
+            return client.keys().lock(RawArgumentBytes.text(name), lease, maxWait);
+        } catch (Busy busy) {
+            throw CommandFailed.conflict("the lock " + RawArgumentBytes.quoted(name) + " is taken (" + busy.reason()
+                    + "): try again later, or give a longer --wait");
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * command then has the same outcome whichever node led before, and however soon it follows.
  */
 final class LinkFaultController implements AutoCloseable {
-    /** A leader waits 500 ms for the answer to a heartbeat, so no command relies on a link that is slower than this. */
+    /** A leader waits 500 ms for the response to a heartbeat, so no command relies on a link that is slower than this. */
     static final Duration RELIABLE_DELAY = Duration.ofMillis(200);
 
     /** How long {@code kv cut} and {@code kv heal} wait for a node, which may be starting or far behind. */

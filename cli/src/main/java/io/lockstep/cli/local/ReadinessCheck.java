@@ -111,18 +111,18 @@ public final class ReadinessCheck implements AutoCloseable {
 
     /** Returns the status of each node in order, with an empty entry for a node that does not answer. */
     public List<Optional<StatusResponse>> statuses() {
-        List<CompletableFuture<Optional<StatusResponse>>> answers = new ArrayList<>();
+        List<CompletableFuture<Optional<StatusResponse>>> responses = new ArrayList<>();
         for (LocalNode node : cluster.nodes()) {
-            answers.add(
+            responses.add(
                     !node.isUp()
                             ? CompletableFuture.completedFuture(Optional.empty())
                             : client(node)
                                     .maintenance()
                                     .status(Endpoint.parse(node.endpoint()))
-                                    .handle((status, error) -> answer(status, error)));
+                                    .handle((status, error) -> response(status, error)));
         }
         try {
-            return answers.stream().map(CompletableFuture::join).toList();
+            return responses.stream().map(CompletableFuture::join).toList();
         } catch (CompletionException refused) {
             throw refused.getCause() instanceof CommandFailed known ? known : refused;
         }
@@ -132,7 +132,7 @@ public final class ReadinessCheck implements AutoCloseable {
         return reason.contains(NO_USER) || reason.contains(WRONG_PASSWORD);
     }
 
-    private static Optional<StatusResponse> answer(@Nullable StatusResponse status, @Nullable Throwable error) {
+    private static Optional<StatusResponse> response(@Nullable StatusResponse status, @Nullable Throwable error) {
         String reason = error == null ? "" : String.valueOf(error.getMessage());
         if (isAboutCaller(reason)) {
             throw new CommandFailed((reason.contains(NO_USER) ? "the cluster requires authentication" : reason)

@@ -6,6 +6,7 @@ import io.lockstep.cli.admin.StatusWarnings;
 import io.lockstep.cli.command.CatchUpCheck;
 import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.EnvironmentVariables;
 import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.ProgressIndicator;
@@ -17,25 +18,44 @@ import io.lockstep.proto.fault.LinkFaults;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "status",
-        description = "Shows the state of each node of the local cluster.",
+        description = "Shows the state of each node of a cluster.",
         footer = {
             "",
-            "Without a local cluster, shows the members of the cluster in LOCKSTEP_ENDPOINTS. The exit code is 1 if a"
-                    + " node does not answer.",
+            "By default, it shows the local cluster, or if there is none, the cluster in LOCKSTEP_ENDPOINTS. With a"
+                    + " connection option other than --site, it asks that cluster for its members, and shows them all."
+                    + " The exit code is 1 if a node does not respond.",
             "",
             "Examples:",
-            "  kv status"
+            "  kv status",
+            "  kv status --endpoints 10.0.0.1:2379"
         })
 final class StatusCommand implements Callable<Integer> {
+    @Option(names = "--dir", paramLabel = "FOLDER", description = "The folder of the local cluster. Default: .lockstep")
+    @Nullable
+    String directory;
+
     @Mixin
-    ClusterOptions cluster = new ClusterOptions();
+    ConnectionOptions connection = new ConnectionOptions();
+
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
+    /** Not a mixin, because the connection options have {@code --site} too. */
+    private final ClusterOptions cluster = new ClusterOptions();
 
     private final Console console;
 
@@ -45,8 +65,10 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (isElsewhere()) {
-            return EndpointCommand.Status.ofCluster(console).call();
+        cluster.directory = directory;
+        cluster.site = connection.site;
+        if (hasConnectionOption() || isElsewhere()) {
+            return EndpointCommand.Status.ofCluster(console, connection).call();
         }
         boolean allAnswer = true;
         LocalSite site = cluster.site(console);
@@ -79,20 +101,36 @@ final class StatusCommand implements Callable<Integer> {
         return allAnswer ? CommandFailed.DONE : CommandFailed.FAILED;
     }
 
-    /** Whether the environment names a cluster and there is no local one, as on a server or in its container. */
-    private boolean isElsewhere() throws IOException {
-        return cluster.directory == null
-                && cluster.named(console).isEmpty()
-                && console.environment("LOCKSTEP_ENDPOINTS", "ETCDCTL_ENDPOINTS")
-                        .isPresent()
-                && LocalClusterFile.read(cluster.directory(console)).isEmpty();
+    private boolean hasConnectionOption() {
+        Optional<String> typed = Objects.requireNonNull(spec).commandLine().getParseResult().matchedOptions().stream()
+                .map(OptionSpec::longestName)
+                .filter(name -> !name.equals("--dir") && !name.equals("--site"))
+                .findFirst();
+        if (typed.isPresent() && directory != null) {
+            throw CommandFailed.usage("--dir reads the files of a local cluster, and can't be combined with "
+                    + typed.get() + ": leave one of them out");
+        }
+        return typed.isPresent();
     }
 
-    private Object[] row(LocalSite site, LocalNode node, Optional<StatusResponse> answer, LinkFaults faults) {
+    /**
+     * Whether the enclosing shell has endpoints, or the environment names a cluster and there is no local one, as on a
+     * server or in its container.
+     */
+    private boolean isElsewhere() throws IOException {
+        if (directory != null || cluster.named(console).isPresent()) {
+            return false;
+        }
+        return console.shared().map(shell -> shell.options().endpoints).isPresent()
+                || (EnvironmentVariables.has(console, "ENDPOINTS")
+                        && LocalClusterFile.read(cluster.directory(console)).isEmpty());
+    }
+
+    private Object[] row(LocalSite site, LocalNode node, Optional<StatusResponse> response, LinkFaults faults) {
         String fault = LinkFaultFormatter.of(faults, node.index());
         String links = fault.isEmpty() ? "" : "; " + fault;
         String pid = node.pid().map(String::valueOf).orElse("-");
-        if (answer.isEmpty()) {
+        if (response.isEmpty()) {
             return new Object[] {
                 node.name(),
                 pid,
@@ -104,7 +142,7 @@ final class StatusCommand implements Callable<Integer> {
                 console.bad(whySilent(site, node, faults)) + links
             };
         }
-        StatusResponse status = answer.get();
+        StatusResponse status = response.get();
         boolean leads = status.getLeader() == status.getHeader().getMemberId();
         String role = leads ? "leader" : status.getIsLearner() ? "learner" : "follower";
         boolean healthy = status.getLeader() != 0 && status.getErrorsList().isEmpty();

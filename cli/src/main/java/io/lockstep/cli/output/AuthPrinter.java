@@ -19,7 +19,7 @@ public record AuthPrinter(Format format) {
             case simple -> out.line(what);
             case json -> out.line(JsonPrinter.withHeader(header).toString());
             case fields -> FieldsPrinter.header(out, header);
-            case table -> throw new UnsupportedOutputFormat();
+            case table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 
@@ -32,62 +32,62 @@ public record AuthPrinter(Format format) {
                 FieldsPrinter.header(out, header);
                 names.forEach(name -> out.line("\"" + kind + "\" : " + GoStyleFormat.quote(name)));
             }
-            case table -> throw new UnsupportedOutputFormat();
+            case table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 
-    public void user(OutputBuffer out, String name, AuthUserGetResponse answer) {
+    public void user(OutputBuffer out, String name, AuthUserGetResponse response) {
         if (format != Format.simple) {
-            names(out, answer.getHeader(), "role", answer.getRolesList());
+            names(out, response.getHeader(), "role", response.getRolesList());
             return;
         }
         out.line("User: " + name);
-        out.line("Roles:" + (answer.getRolesCount() == 0 ? "" : " " + String.join(" ", answer.getRolesList())));
+        out.line("Roles:" + (response.getRolesCount() == 0 ? "" : " " + String.join(" ", response.getRolesList())));
     }
 
-    public void status(OutputBuffer out, AuthStatusResponse answer) {
-        String revision = Long.toUnsignedString(answer.getAuthRevision());
+    public void status(OutputBuffer out, AuthStatusResponse response) {
+        String revision = Long.toUnsignedString(response.getAuthRevision());
         switch (format) {
             case simple -> {
-                out.line("Authentication Status: " + answer.getEnabled());
+                out.line("Authentication Status: " + response.getEnabled());
                 out.line("AuthRevision: " + revision);
             }
             case json ->
-                out.line(JsonPrinter.withHeader(answer.getHeader())
-                        .flag("enabled", answer.getEnabled())
-                        .unsigned("authRevision", answer.getAuthRevision())
+                out.line(JsonPrinter.withHeader(response.getHeader())
+                        .flag("enabled", response.getEnabled())
+                        .unsigned("authRevision", response.getAuthRevision())
                         .toString());
             case fields -> {
-                FieldsPrinter.header(out, answer.getHeader());
-                out.line("\"Enabled\" : " + answer.getEnabled());
+                FieldsPrinter.header(out, response.getHeader());
+                out.line("\"Enabled\" : " + response.getEnabled());
                 out.line("\"AuthRevision\" : " + revision);
             }
-            case table -> throw new UnsupportedOutputFormat();
+            case table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 
-    public void role(OutputBuffer out, String name, AuthRoleGetResponse answer) {
+    public void role(OutputBuffer out, String name, AuthRoleGetResponse response) {
         switch (format) {
             case simple -> {
                 out.line("Role " + name);
                 out.line("KV Read:");
-                permissions(out, answer.getPermList(), Permission.Type.WRITE);
+                permissions(out, response.getPermList(), Permission.Type.WRITE);
                 out.line("KV Write:");
-                permissions(out, answer.getPermList(), Permission.Type.READ);
+                permissions(out, response.getPermList(), Permission.Type.READ);
             }
             case json ->
-                out.line(JsonPrinter.withHeader(answer.getHeader())
-                        .array("perm", answer.getPermList(), AuthPrinter::json)
+                out.line(JsonPrinter.withHeader(response.getHeader())
+                        .array("perm", response.getPermList(), AuthPrinter::json)
                         .toString());
             case fields -> {
-                FieldsPrinter.header(out, answer.getHeader());
-                for (Permission permission : answer.getPermList()) {
+                FieldsPrinter.header(out, response.getHeader());
+                for (Permission permission : response.getPermList()) {
                     out.line("\"PermType\" :  " + permission.getPermType());
                     out.line("\"Key\" : " + GoStyleFormat.quote(permission.getKey()));
                     out.line("\"RangeEnd\" : " + GoStyleFormat.quote(permission.getRangeEnd()));
                 }
             }
-            case table -> throw new UnsupportedOutputFormat();
+            case table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 

@@ -30,7 +30,7 @@ public record ConflictPrinter(Format format, boolean hex, boolean full) {
         switch (format) {
             case simple -> key(out, conflict).line(": " + summary(conflict));
             case json -> out.line(json(conflict, false).toString());
-            case fields, table -> throw new UnsupportedOutputFormat();
+            case fields, table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 
@@ -44,7 +44,7 @@ public record ConflictPrinter(Format format, boolean hex, boolean full) {
                 }
             }
             case json -> out.line(json(conflict, true).toString());
-            case fields, table -> throw new UnsupportedOutputFormat();
+            case fields, table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 
@@ -62,7 +62,7 @@ public record ConflictPrinter(Format format, boolean hex, boolean full) {
                 out.line(json(conflict, true)
                         .raw("resolved", content(new JsonObjectBuilder(), result, true))
                         .toString());
-            case fields, table -> throw new UnsupportedOutputFormat();
+            case fields, table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 

@@ -20,47 +20,47 @@ import java.util.List;
 /** The format {@code -w fields}, which prints each field on its own line. */
 record FieldsPrinter() implements ResponsePrinter {
     @Override
-    public void get(OutputBuffer out, RangeResponse answer) {
-        header(out, answer.getHeader());
-        answer.getKvsList().forEach(kv -> keyValue(out, "", kv));
-        field(out, "More", answer.getMore());
-        field(out, "Count", answer.getCount());
+    public void get(OutputBuffer out, RangeResponse response) {
+        header(out, response.getHeader());
+        response.getKvsList().forEach(kv -> keyValue(out, "", kv));
+        field(out, "More", response.getMore());
+        field(out, "Count", response.getCount());
     }
 
     @Override
-    public void put(OutputBuffer out, PutResponse answer) {
-        header(out, answer.getHeader());
-        if (answer.hasPrevKv()) {
-            keyValue(out, "Prev", answer.getPrevKv());
+    public void put(OutputBuffer out, PutResponse response) {
+        header(out, response.getHeader());
+        if (response.hasPrevKv()) {
+            keyValue(out, "Prev", response.getPrevKv());
         }
     }
 
     @Override
-    public void delete(OutputBuffer out, DeleteRangeResponse answer) {
-        header(out, answer.getHeader());
-        field(out, "Deleted", answer.getDeleted());
-        answer.getPrevKvsList().forEach(kv -> keyValue(out, "Prev", kv));
+    public void delete(OutputBuffer out, DeleteRangeResponse response) {
+        header(out, response.getHeader());
+        field(out, "Deleted", response.getDeleted());
+        response.getPrevKvsList().forEach(kv -> keyValue(out, "Prev", kv));
     }
 
     @Override
-    public void txn(OutputBuffer out, TxnResponse answer) {
-        header(out, answer.getHeader());
-        field(out, "Succeeded", answer.getSucceeded());
-        for (ResponseOp response : answer.getResponsesList()) {
-            switch (response.getResponseCase()) {
-                case RESPONSE_RANGE -> get(out, response.getResponseRange());
-                case RESPONSE_PUT -> put(out, response.getResponsePut());
-                case RESPONSE_DELETE_RANGE -> delete(out, response.getResponseDeleteRange());
-                case RESPONSE_TXN -> txn(out, response.getResponseTxn());
+    public void txn(OutputBuffer out, TxnResponse response) {
+        header(out, response.getHeader());
+        field(out, "Succeeded", response.getSucceeded());
+        for (ResponseOp step : response.getResponsesList()) {
+            switch (step.getResponseCase()) {
+                case RESPONSE_RANGE -> get(out, step.getResponseRange());
+                case RESPONSE_PUT -> put(out, step.getResponsePut());
+                case RESPONSE_DELETE_RANGE -> delete(out, step.getResponseDeleteRange());
+                case RESPONSE_TXN -> txn(out, step.getResponseTxn());
                 case RESPONSE_NOT_SET -> out.line("\"Unknown\" : \"\"");
             }
         }
     }
 
     @Override
-    public void watch(OutputBuffer out, WatchResponse answer) {
-        header(out, answer.getHeader());
-        for (Event event : answer.getEventsList()) {
+    public void watch(OutputBuffer out, WatchResponse response) {
+        header(out, response.getHeader());
+        for (Event event : response.getEventsList()) {
             field(out, "Type", event.getType().name());
             if (event.hasPrevKv()) {
                 keyValue(out, "Prev", event.getPrevKv());
@@ -70,9 +70,9 @@ record FieldsPrinter() implements ResponsePrinter {
     }
 
     @Override
-    public void members(OutputBuffer out, MemberListResponse answer) {
-        header(out, answer.getHeader());
-        for (Member member : answer.getMembersList()) {
+    public void members(OutputBuffer out, MemberListResponse response) {
+        header(out, response.getHeader());
+        for (Member member : response.getMembersList()) {
             field(out, "ID", Long.toUnsignedString(member.getID()));
             field(out, "Name", GoStyleFormat.quote(member.getName()));
             member.getPeerURLsList().forEach(url -> field(out, "PeerURL", GoStyleFormat.quote(url)));
@@ -83,9 +83,9 @@ record FieldsPrinter() implements ResponsePrinter {
     }
 
     @Override
-    public void alarms(OutputBuffer out, AlarmResponse answer) {
-        header(out, answer.getHeader());
-        for (AlarmMember alarm : answer.getAlarmsList()) {
+    public void alarms(OutputBuffer out, AlarmResponse response) {
+        header(out, response.getHeader());
+        for (AlarmMember alarm : response.getAlarmsList()) {
             field(out, "MemberID", Long.toUnsignedString(alarm.getMemberID()));
             field(out, "AlarmType", alarm.getAlarm().name());
             out.line("");
@@ -93,14 +93,14 @@ record FieldsPrinter() implements ResponsePrinter {
     }
 
     @Override
-    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse answer) {
+    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse response) {
         throw new UnsupportedOutputFormat("-w fields and -w table have nothing to show here: use simple or json");
     }
 
     @Override
-    public void status(OutputBuffer out, List<EndpointStatus> answers) {
-        for (EndpointStatus answer : answers) {
-            StatusResponse status = answer.status();
+    public void status(OutputBuffer out, List<EndpointStatus> responses) {
+        for (EndpointStatus response : responses) {
+            StatusResponse status = response.status();
             header(out, status.getHeader());
             field(out, "Version", GoStyleFormat.quote(status.getVersion()));
             field(out, "DBSize", status.getDbSize());
@@ -118,28 +118,28 @@ record FieldsPrinter() implements ResponsePrinter {
                                     status.getErrorsList().stream()
                                             .map(GoStyleFormat::quote)
                                             .toList()) + "]");
-            field(out, "Endpoint", GoStyleFormat.quote(answer.endpoint()));
+            field(out, "Endpoint", GoStyleFormat.quote(response.endpoint()));
             out.line("");
         }
     }
 
     @Override
-    public void hashes(OutputBuffer out, List<EndpointHash> answers) {
-        for (EndpointHash answer : answers) {
-            header(out, answer.hash().getHeader());
-            field(out, "Endpoint", GoStyleFormat.quote(answer.endpoint()));
-            field(out, "Hash", Integer.toUnsignedString(answer.hash().getHash()));
+    public void hashes(OutputBuffer out, List<EndpointHash> responses) {
+        for (EndpointHash response : responses) {
+            header(out, response.hash().getHeader());
+            field(out, "Endpoint", GoStyleFormat.quote(response.endpoint()));
+            field(out, "Hash", Integer.toUnsignedString(response.hash().getHash()));
             out.line("");
         }
     }
 
     @Override
-    public void health(OutputBuffer out, List<EndpointHealth> answers) {
-        for (EndpointHealth answer : answers) {
-            field(out, "Endpoint", GoStyleFormat.quote(answer.endpoint()));
-            field(out, "Health", answer.healthy());
-            field(out, "Took", GoStyleFormat.duration(answer.tookNanos()));
-            field(out, "Error", answer.error());
+    public void health(OutputBuffer out, List<EndpointHealth> responses) {
+        for (EndpointHealth response : responses) {
+            field(out, "Endpoint", GoStyleFormat.quote(response.endpoint()));
+            field(out, "Health", response.healthy());
+            field(out, "Took", GoStyleFormat.duration(response.tookNanos()));
+            field(out, "Error", response.error());
             out.line("");
         }
     }

@@ -5,7 +5,8 @@ public enum Format {
     simple,
     json,
     fields,
-    table;
+    table,
+    protobuf;
 
     /** @param valueOnly only for {@link #simple}: values without their keys */
     public ResponsePrinter printer(boolean hex, boolean valueOnly) {
@@ -14,6 +15,7 @@ public enum Format {
             case json -> new JsonPrinter(hex);
             case fields -> new FieldsPrinter();
             case table -> new TablePrinter();
+            case protobuf -> new ProtobufPrinter();
         };
     }
 }

@@ -25,34 +25,34 @@ import java.util.List;
  */
 record JsonPrinter(boolean hex) implements ResponsePrinter {
     @Override
-    public void get(OutputBuffer out, RangeResponse answer) {
-        out.line(range(answer).toString());
+    public void get(OutputBuffer out, RangeResponse response) {
+        out.line(range(response).toString());
     }
 
     @Override
-    public void put(OutputBuffer out, PutResponse answer) {
-        out.line(put(answer).toString());
+    public void put(OutputBuffer out, PutResponse response) {
+        out.line(put(response).toString());
     }
 
     @Override
-    public void delete(OutputBuffer out, DeleteRangeResponse answer) {
-        out.line(delete(answer).toString());
+    public void delete(OutputBuffer out, DeleteRangeResponse response) {
+        out.line(delete(response).toString());
     }
 
     @Override
-    public void txn(OutputBuffer out, TxnResponse answer) {
-        out.line(txn(answer).toString());
+    public void txn(OutputBuffer out, TxnResponse response) {
+        out.line(txn(response).toString());
     }
 
     /** For watches, etcdctl prints the field names of its Go client instead of those of the protobuf message. */
     @Override
-    public void watch(OutputBuffer out, WatchResponse answer) {
+    public void watch(OutputBuffer out, WatchResponse response) {
         out.line(new JsonObjectBuilder()
-                .raw("Header", header(answer.getHeader()))
-                .raw("Events", JsonObjectBuilder.array(answer.getEventsList(), JsonPrinter::event))
-                .raw("CompactRevision", answer.getCompactRevision())
-                .raw("Canceled", answer.getCanceled())
-                .raw("Created", answer.getCreated())
+                .raw("Header", header(response.getHeader()))
+                .raw("Events", JsonObjectBuilder.array(response.getEventsList(), JsonPrinter::event))
+                .raw("CompactRevision", response.getCompactRevision())
+                .raw("Canceled", response.getCanceled())
+                .raw("Created", response.getCreated())
                 .toString());
     }
 
@@ -63,10 +63,10 @@ record JsonPrinter(boolean hex) implements ResponsePrinter {
     }
 
     @Override
-    public void members(OutputBuffer out, MemberListResponse answer) {
+    public void members(OutputBuffer out, MemberListResponse response) {
         out.line(new JsonObjectBuilder()
-                .raw("header", hex ? hexHeader(answer.getHeader()) : header(answer.getHeader()))
-                .array("members", answer.getMembersList(), member -> member(member, hex))
+                .raw("header", hex ? hexHeader(response.getHeader()) : header(response.getHeader()))
+                .array("members", response.getMembersList(), member -> member(member, hex))
                 .toString());
     }
 
@@ -82,11 +82,11 @@ record JsonPrinter(boolean hex) implements ResponsePrinter {
     }
 
     @Override
-    public void alarms(OutputBuffer out, AlarmResponse answer) {
-        out.line(withHeader(answer.hasHeader(), answer.getHeader())
+    public void alarms(OutputBuffer out, AlarmResponse response) {
+        out.line(withHeader(response.hasHeader(), response.getHeader())
                 .array(
                         "alarms",
-                        answer.getAlarmsList(),
+                        response.getAlarmsList(),
                         alarm -> new JsonObjectBuilder()
                                 .unsigned("memberID", alarm.getMemberID())
                                 .number("alarm", alarm.getAlarmValue()))
@@ -94,37 +94,37 @@ record JsonPrinter(boolean hex) implements ResponsePrinter {
     }
 
     @Override
-    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse answer) {
-        out.line(withHeader(answer.hasHeader(), answer.getHeader()).toString());
+    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse response) {
+        out.line(withHeader(response.hasHeader(), response.getHeader()).toString());
     }
 
     @Override
-    public void status(OutputBuffer out, List<EndpointStatus> answers) {
+    public void status(OutputBuffer out, List<EndpointStatus> responses) {
         out.line(JsonObjectBuilder.array(
-                answers,
-                answer -> new JsonObjectBuilder()
-                        .text("Endpoint", answer.endpoint())
-                        .raw("Status", status(answer.status()))));
+                responses,
+                response -> new JsonObjectBuilder()
+                        .text("Endpoint", response.endpoint())
+                        .raw("Status", status(response.status()))));
     }
 
     @Override
-    public void hashes(OutputBuffer out, List<EndpointHash> answers) {
+    public void hashes(OutputBuffer out, List<EndpointHash> responses) {
         out.line(JsonObjectBuilder.array(
-                answers,
-                answer -> new JsonObjectBuilder()
-                        .text("Endpoint", answer.endpoint())
-                        .raw("HashKV", hash(answer.hash()))));
+                responses,
+                response -> new JsonObjectBuilder()
+                        .text("Endpoint", response.endpoint())
+                        .raw("HashKV", hash(response.hash()))));
     }
 
     @Override
-    public void health(OutputBuffer out, List<EndpointHealth> answers) {
+    public void health(OutputBuffer out, List<EndpointHealth> responses) {
         out.line(JsonObjectBuilder.array(
-                answers,
-                answer -> new JsonObjectBuilder()
-                        .text("endpoint", answer.endpoint())
-                        .raw("health", Boolean.toString(answer.healthy()))
-                        .text("took", GoStyleFormat.duration(answer.tookNanos()))
-                        .text("error", answer.error())));
+                responses,
+                response -> new JsonObjectBuilder()
+                        .text("endpoint", response.endpoint())
+                        .raw("health", Boolean.toString(response.healthy()))
+                        .text("took", GoStyleFormat.duration(response.tookNanos()))
+                        .text("error", response.error())));
     }
 
     private static JsonObjectBuilder status(StatusResponse status) {
@@ -146,28 +146,28 @@ record JsonPrinter(boolean hex) implements ResponsePrinter {
                 .number("compact_revision", hash.getCompactRevision());
     }
 
-    private static JsonObjectBuilder range(RangeResponse answer) {
-        return withHeader(answer.hasHeader(), answer.getHeader())
-                .array("kvs", answer.getKvsList(), JsonPrinter::keyValue)
-                .flag("more", answer.getMore())
-                .number("count", answer.getCount());
+    private static JsonObjectBuilder range(RangeResponse response) {
+        return withHeader(response.hasHeader(), response.getHeader())
+                .array("kvs", response.getKvsList(), JsonPrinter::keyValue)
+                .flag("more", response.getMore())
+                .number("count", response.getCount());
     }
 
-    private static JsonObjectBuilder put(PutResponse answer) {
-        JsonObjectBuilder json = withHeader(answer.hasHeader(), answer.getHeader());
-        return answer.hasPrevKv() ? json.raw("prev_kv", keyValue(answer.getPrevKv())) : json;
+    private static JsonObjectBuilder put(PutResponse response) {
+        JsonObjectBuilder json = withHeader(response.hasHeader(), response.getHeader());
+        return response.hasPrevKv() ? json.raw("prev_kv", keyValue(response.getPrevKv())) : json;
     }
 
-    private static JsonObjectBuilder delete(DeleteRangeResponse answer) {
-        return withHeader(answer.hasHeader(), answer.getHeader())
-                .number("deleted", answer.getDeleted())
-                .array("prev_kvs", answer.getPrevKvsList(), JsonPrinter::keyValue);
+    private static JsonObjectBuilder delete(DeleteRangeResponse response) {
+        return withHeader(response.hasHeader(), response.getHeader())
+                .number("deleted", response.getDeleted())
+                .array("prev_kvs", response.getPrevKvsList(), JsonPrinter::keyValue);
     }
 
-    private static JsonObjectBuilder txn(TxnResponse answer) {
-        return withHeader(answer.hasHeader(), answer.getHeader())
-                .flag("succeeded", answer.getSucceeded())
-                .array("responses", answer.getResponsesList(), JsonPrinter::response);
+    private static JsonObjectBuilder txn(TxnResponse response) {
+        return withHeader(response.hasHeader(), response.getHeader())
+                .flag("succeeded", response.getSucceeded())
+                .array("responses", response.getResponsesList(), JsonPrinter::response);
     }
 
     private static JsonObjectBuilder response(ResponseOp response) {

@@ -12,71 +12,71 @@ import java.util.Locale;
 
 /** Prints responses about leases as etcdctl does, including its three different spellings of JSON fields. */
 public record LeasePrinter(Format format) {
-    public void granted(OutputBuffer out, LeaseGrantResponse answer) {
+    public void granted(OutputBuffer out, LeaseGrantResponse response) {
         switch (format) {
-            case simple -> out.line("lease " + id(answer.getID()) + " granted with TTL(" + answer.getTTL() + "s)");
+            case simple -> out.line("lease " + id(response.getID()) + " granted with TTL(" + response.getTTL() + "s)");
             case json ->
-                out.line(JsonPrinter.header(answer.getHeader())
-                        .raw("ID", answer.getID())
-                        .raw("TTL", answer.getTTL())
+                out.line(JsonPrinter.header(response.getHeader())
+                        .raw("ID", response.getID())
+                        .raw("TTL", response.getTTL())
                         .raw("Error", "\"\"")
                         .toString());
             case fields -> {
-                FieldsPrinter.header(out, answer.getHeader());
-                FieldsPrinter.field(out, "ID", answer.getID());
-                FieldsPrinter.field(out, "TTL", answer.getTTL());
+                FieldsPrinter.header(out, response.getHeader());
+                FieldsPrinter.field(out, "ID", response.getID());
+                FieldsPrinter.field(out, "TTL", response.getTTL());
             }
-            case table -> throw new UnsupportedOutputFormat();
+            case table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 
-    public void revoked(OutputBuffer out, long id, LeaseRevokeResponse answer) {
+    public void revoked(OutputBuffer out, long id, LeaseRevokeResponse response) {
         switch (format) {
             case simple -> out.line("lease " + id(id) + " revoked");
-            case json -> out.line(JsonPrinter.withHeader(answer.getHeader()).toString());
-            case fields -> FieldsPrinter.header(out, answer.getHeader());
-            case table -> throw new UnsupportedOutputFormat();
+            case json -> out.line(JsonPrinter.withHeader(response.getHeader()).toString());
+            case fields -> FieldsPrinter.header(out, response.getHeader());
+            case table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 
     /** @param keys whether the user asked for the attached keys */
-    public void timeToLive(OutputBuffer out, LeaseTimeToLiveResponse answer, boolean keys) {
+    public void timeToLive(OutputBuffer out, LeaseTimeToLiveResponse response, boolean keys) {
         switch (format) {
-            case simple -> simpleTimeToLive(out, answer, keys);
+            case simple -> simpleTimeToLive(out, response, keys);
             case json ->
-                out.line(JsonPrinter.header(answer.getHeader())
-                        .raw("id", answer.getID())
-                        .raw("ttl", answer.getTTL())
-                        .raw("granted-ttl", answer.getGrantedTTL())
+                out.line(JsonPrinter.header(response.getHeader())
+                        .raw("id", response.getID())
+                        .raw("ttl", response.getTTL())
+                        .raw("granted-ttl", response.getGrantedTTL())
                         // etcdctl prints null if there are none.
                         .raw(
                                 "keys",
-                                answer.getKeysCount() == 0
+                                response.getKeysCount() == 0
                                         ? "null"
-                                        : JsonObjectBuilder.array(answer.getKeysList(), JsonObjectBuilder::quote))
+                                        : JsonObjectBuilder.array(response.getKeysList(), JsonObjectBuilder::quote))
                         .toString());
             case fields -> {
-                FieldsPrinter.header(out, answer.getHeader());
-                FieldsPrinter.field(out, "ID", answer.getID());
-                FieldsPrinter.field(out, "TTL", answer.getTTL());
-                FieldsPrinter.field(out, "GrantedTTL", answer.getGrantedTTL());
-                answer.getKeysList().forEach(key -> out.line("\"Key\" : " + GoStyleFormat.quote(key)));
+                FieldsPrinter.header(out, response.getHeader());
+                FieldsPrinter.field(out, "ID", response.getID());
+                FieldsPrinter.field(out, "TTL", response.getTTL());
+                FieldsPrinter.field(out, "GrantedTTL", response.getGrantedTTL());
+                response.getKeysList().forEach(key -> out.line("\"Key\" : " + GoStyleFormat.quote(key)));
             }
-            case table -> throw new UnsupportedOutputFormat();
+            case table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 
-    private static void simpleTimeToLive(OutputBuffer out, LeaseTimeToLiveResponse answer, boolean keys) {
-        if (answer.getTTL() == -1 && answer.getGrantedTTL() == 0) {
-            out.line("lease " + id(answer.getID()) + " already expired");
+    private static void simpleTimeToLive(OutputBuffer out, LeaseTimeToLiveResponse response, boolean keys) {
+        if (response.getTTL() == -1 && response.getGrantedTTL() == 0) {
+            out.line("lease " + id(response.getID()) + " already expired");
             return;
         }
-        out.add("lease " + id(answer.getID()) + " granted with TTL(" + answer.getGrantedTTL() + "s), remaining("
-                + answer.getTTL() + "s)");
+        out.add("lease " + id(response.getID()) + " granted with TTL(" + response.getGrantedTTL() + "s), remaining("
+                + response.getTTL() + "s)");
         if (keys) {
             out.add(", attached keys([");
             String between = "";
-            for (ByteString key : answer.getKeysList()) {
+            for (ByteString key : response.getKeysList()) {
                 out.add(between).add(key);
                 between = " ";
             }
@@ -85,39 +85,41 @@ public record LeasePrinter(Format format) {
         out.line("");
     }
 
-    public void list(OutputBuffer out, LeaseLeasesResponse answer) {
-        List<Long> ids = answer.getLeasesList().stream().map(LeaseStatus::getID).toList();
+    public void list(OutputBuffer out, LeaseLeasesResponse response) {
+        List<Long> ids =
+                response.getLeasesList().stream().map(LeaseStatus::getID).toList();
         switch (format) {
             case simple -> {
                 out.line("found " + ids.size() + " leases");
                 ids.forEach(id -> out.line(id(id)));
             }
             case json ->
-                out.line(JsonPrinter.header(answer.getHeader())
+                out.line(JsonPrinter.header(response.getHeader())
                         .raw("leases", JsonObjectBuilder.array(ids, id -> new JsonObjectBuilder().raw("id", id)))
                         .toString());
             case fields -> {
-                FieldsPrinter.header(out, answer.getHeader());
+                FieldsPrinter.header(out, response.getHeader());
                 ids.forEach(id -> FieldsPrinter.field(out, "ID", id));
             }
-            case table -> throw new UnsupportedOutputFormat();
+            case table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 
-    public void keptAlive(OutputBuffer out, LeaseKeepAliveResponse answer) {
+    public void keptAlive(OutputBuffer out, LeaseKeepAliveResponse response) {
         switch (format) {
-            case simple -> out.line("lease " + id(answer.getID()) + " keepalived with TTL(" + answer.getTTL() + ")");
+            case simple ->
+                out.line("lease " + id(response.getID()) + " keepalived with TTL(" + response.getTTL() + ")");
             case json ->
-                out.line(JsonPrinter.header(answer.getHeader())
-                        .raw("ID", answer.getID())
-                        .raw("TTL", answer.getTTL())
+                out.line(JsonPrinter.header(response.getHeader())
+                        .raw("ID", response.getID())
+                        .raw("TTL", response.getTTL())
                         .toString());
             case fields -> {
-                FieldsPrinter.header(out, answer.getHeader());
-                FieldsPrinter.field(out, "ID", answer.getID());
-                FieldsPrinter.field(out, "TTL", answer.getTTL());
+                FieldsPrinter.header(out, response.getHeader());
+                FieldsPrinter.field(out, "ID", response.getID());
+                FieldsPrinter.field(out, "TTL", response.getTTL());
             }
-            case table -> throw new UnsupportedOutputFormat();
+            case table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 

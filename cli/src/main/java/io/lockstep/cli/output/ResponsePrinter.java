@@ -12,8 +12,9 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchResponse;
 import java.util.List;
 
-/** One output format. */
-public sealed interface ResponsePrinter permits SimplePrinter, JsonPrinter, FieldsPrinter, TablePrinter {
+/** One output format. By default, a method refuses its kind of response. */
+public sealed interface ResponsePrinter
+        permits SimplePrinter, JsonPrinter, FieldsPrinter, TablePrinter, ProtobufPrinter {
     /** @param endpoint as the user wrote it */
     record EndpointStatus(String endpoint, StatusResponse status) {}
 
@@ -26,26 +27,48 @@ public sealed interface ResponsePrinter permits SimplePrinter, JsonPrinter, Fiel
      */
     record EndpointHealth(String endpoint, boolean healthy, long tookNanos, String error) {}
 
-    void get(OutputBuffer out, RangeResponse answer);
+    default void get(OutputBuffer out, RangeResponse response) {
+        throw new UnsupportedOutputFormat();
+    }
 
-    void put(OutputBuffer out, PutResponse answer);
+    default void put(OutputBuffer out, PutResponse response) {
+        throw new UnsupportedOutputFormat();
+    }
 
-    void delete(OutputBuffer out, DeleteRangeResponse answer);
+    default void delete(OutputBuffer out, DeleteRangeResponse response) {
+        throw new UnsupportedOutputFormat();
+    }
 
-    void txn(OutputBuffer out, TxnResponse answer);
+    default void txn(OutputBuffer out, TxnResponse response) {
+        throw new UnsupportedOutputFormat();
+    }
 
-    void watch(OutputBuffer out, WatchResponse answer);
+    default void watch(OutputBuffer out, WatchResponse response) {
+        throw new UnsupportedOutputFormat();
+    }
 
-    void members(OutputBuffer out, MemberListResponse answer);
+    default void members(OutputBuffer out, MemberListResponse response) {
+        throw new UnsupportedOutputFormat();
+    }
 
-    void alarms(OutputBuffer out, AlarmResponse answer);
+    default void alarms(OutputBuffer out, AlarmResponse response) {
+        throw new UnsupportedOutputFormat();
+    }
 
     /** Prints the result of a leadership transfer. */
-    void moved(OutputBuffer out, long from, long to, MoveLeaderResponse answer);
+    default void moved(OutputBuffer out, long from, long to, MoveLeaderResponse response) {
+        throw new UnsupportedOutputFormat();
+    }
 
-    void status(OutputBuffer out, List<EndpointStatus> answers);
+    default void status(OutputBuffer out, List<EndpointStatus> responses) {
+        throw new UnsupportedOutputFormat();
+    }
 
-    void hashes(OutputBuffer out, List<EndpointHash> answers);
+    default void hashes(OutputBuffer out, List<EndpointHash> responses) {
+        throw new UnsupportedOutputFormat();
+    }
 
-    void health(OutputBuffer out, List<EndpointHealth> answers);
+    default void health(OutputBuffer out, List<EndpointHealth> responses) {
+        throw new UnsupportedOutputFormat();
+    }
 }

@@ -55,7 +55,7 @@ public record SharedPrefixComparisonResult(
         switch (format) {
             case simple -> lines(out);
             case json -> out.line(json().toString());
-            case fields, table -> throw new UnsupportedOutputFormat();
+            case fields, table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 

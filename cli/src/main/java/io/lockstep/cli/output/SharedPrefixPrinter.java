@@ -18,7 +18,7 @@ public final class SharedPrefixPrinter {
                 out.line(new JsonObjectBuilder()
                         .raw("shares", JsonObjectBuilder.array(shares, SharedPrefixPrinter::json))
                         .toString());
-            case fields, table -> throw new UnsupportedOutputFormat();
+            case fields, table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 

@@ -19,42 +19,42 @@ import java.util.List;
 /** The default format, which prints each key and each value on its own line. */
 record SimplePrinter(boolean hex, boolean valueOnly) implements ResponsePrinter {
     @Override
-    public void get(OutputBuffer out, RangeResponse answer) {
-        answer.getKvsList().forEach(kv -> keyValue(out, kv, valueOnly));
+    public void get(OutputBuffer out, RangeResponse response) {
+        response.getKvsList().forEach(kv -> keyValue(out, kv, valueOnly));
     }
 
     @Override
-    public void put(OutputBuffer out, PutResponse answer) {
+    public void put(OutputBuffer out, PutResponse response) {
         out.line("OK");
-        if (answer.hasPrevKv()) {
-            keyValue(out, answer.getPrevKv(), false);
+        if (response.hasPrevKv()) {
+            keyValue(out, response.getPrevKv(), false);
         }
     }
 
     @Override
-    public void delete(OutputBuffer out, DeleteRangeResponse answer) {
-        out.line(Long.toString(answer.getDeleted()));
-        answer.getPrevKvsList().forEach(kv -> keyValue(out, kv, false));
+    public void delete(OutputBuffer out, DeleteRangeResponse response) {
+        out.line(Long.toString(response.getDeleted()));
+        response.getPrevKvsList().forEach(kv -> keyValue(out, kv, false));
     }
 
     @Override
-    public void txn(OutputBuffer out, TxnResponse answer) {
-        out.line(answer.getSucceeded() ? "SUCCESS" : "FAILURE");
-        for (ResponseOp response : answer.getResponsesList()) {
+    public void txn(OutputBuffer out, TxnResponse response) {
+        out.line(response.getSucceeded() ? "SUCCESS" : "FAILURE");
+        for (ResponseOp step : response.getResponsesList()) {
             out.line("");
-            switch (response.getResponseCase()) {
-                case RESPONSE_RANGE -> get(out, response.getResponseRange());
-                case RESPONSE_PUT -> put(out, response.getResponsePut());
-                case RESPONSE_DELETE_RANGE -> delete(out, response.getResponseDeleteRange());
-                case RESPONSE_TXN -> txn(out, response.getResponseTxn());
+            switch (step.getResponseCase()) {
+                case RESPONSE_RANGE -> get(out, step.getResponseRange());
+                case RESPONSE_PUT -> put(out, step.getResponsePut());
+                case RESPONSE_DELETE_RANGE -> delete(out, step.getResponseDeleteRange());
+                case RESPONSE_TXN -> txn(out, step.getResponseTxn());
                 case RESPONSE_NOT_SET -> out.line("(no answer)");
             }
         }
     }
 
     @Override
-    public void watch(OutputBuffer out, WatchResponse answer) {
-        for (Event event : answer.getEventsList()) {
+    public void watch(OutputBuffer out, WatchResponse response) {
+        for (Event event : response.getEventsList()) {
             out.line(event.getType().name());
             if (event.hasPrevKv()) {
                 keyValue(out, event.getPrevKv(), valueOnly);
@@ -75,46 +75,46 @@ record SimplePrinter(boolean hex, boolean valueOnly) implements ResponsePrinter 
     }
 
     @Override
-    public void members(OutputBuffer out, MemberListResponse answer) {
-        memberRows(answer).forEach(row -> out.line(String.join(", ", row)));
+    public void members(OutputBuffer out, MemberListResponse response) {
+        memberRows(response).forEach(row -> out.line(String.join(", ", row)));
     }
 
     /** Each line ends with a space, as in etcdctl. */
     @Override
-    public void alarms(OutputBuffer out, AlarmResponse answer) {
-        answer.getAlarmsList()
+    public void alarms(OutputBuffer out, AlarmResponse response) {
+        response.getAlarmsList()
                 .forEach(alarm -> out.line(
                         "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + alarm.getAlarm() + " "));
     }
 
     @Override
-    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse answer) {
+    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse response) {
         out.line("Leadership transferred from " + GoStyleFormat.id(from) + " to " + GoStyleFormat.id(to));
     }
 
     @Override
-    public void status(OutputBuffer out, List<EndpointStatus> answers) {
-        statusRows(answers).forEach(row -> out.line(String.join(", ", row)));
+    public void status(OutputBuffer out, List<EndpointStatus> responses) {
+        statusRows(responses).forEach(row -> out.line(String.join(", ", row)));
     }
 
     @Override
-    public void hashes(OutputBuffer out, List<EndpointHash> answers) {
-        hashRows(answers).forEach(row -> out.line(String.join(", ", row)));
+    public void hashes(OutputBuffer out, List<EndpointHash> responses) {
+        hashRows(responses).forEach(row -> out.line(String.join(", ", row)));
     }
 
     @Override
-    public void health(OutputBuffer out, List<EndpointHealth> answers) {
-        for (EndpointHealth answer : answers) {
+    public void health(OutputBuffer out, List<EndpointHealth> responses) {
+        for (EndpointHealth response : responses) {
             out.line(
-                    answer.healthy()
-                            ? answer.endpoint() + " is healthy: successfully committed proposal: took = "
-                                    + GoStyleFormat.duration(answer.tookNanos())
-                            : answer.endpoint() + " is unhealthy: failed to commit proposal: " + answer.error());
+                    response.healthy()
+                            ? response.endpoint() + " is healthy: successfully committed proposal: took = "
+                                    + GoStyleFormat.duration(response.tookNanos())
+                            : response.endpoint() + " is unhealthy: failed to commit proposal: " + response.error());
         }
     }
 
-    static List<List<String>> memberRows(MemberListResponse answer) {
-        return answer.getMembersList().stream().map(SimplePrinter::memberRow).toList();
+    static List<List<String>> memberRows(MemberListResponse response) {
+        return response.getMembersList().stream().map(SimplePrinter::memberRow).toList();
     }
 
     private static List<String> memberRow(Member member) {
@@ -127,14 +127,14 @@ record SimplePrinter(boolean hex, boolean valueOnly) implements ResponsePrinter 
                 Boolean.toString(member.getIsLearner()));
     }
 
-    static List<List<String>> statusRows(List<EndpointStatus> answers) {
-        return answers.stream().map(SimplePrinter::statusRow).toList();
+    static List<List<String>> statusRows(List<EndpointStatus> responses) {
+        return responses.stream().map(SimplePrinter::statusRow).toList();
     }
 
-    private static List<String> statusRow(EndpointStatus answer) {
-        StatusResponse status = answer.status();
+    private static List<String> statusRow(EndpointStatus response) {
+        StatusResponse status = response.status();
         return List.of(
-                answer.endpoint(),
+                response.endpoint(),
                 GoStyleFormat.id(status.getHeader().getMemberId()),
                 status.getVersion(),
                 GoStyleFormat.size(status.getDbSize()),
@@ -146,11 +146,11 @@ record SimplePrinter(boolean hex, boolean valueOnly) implements ResponsePrinter 
                 String.join(", ", status.getErrorsList()));
     }
 
-    static List<List<String>> hashRows(List<EndpointHash> answers) {
-        return answers.stream()
-                .map(answer -> List.of(
-                        answer.endpoint(),
-                        Integer.toUnsignedString(answer.hash().getHash())))
+    static List<List<String>> hashRows(List<EndpointHash> responses) {
+        return responses.stream()
+                .map(response -> List.of(
+                        response.endpoint(),
+                        Integer.toUnsignedString(response.hash().getHash())))
                 .toList();
     }
 }

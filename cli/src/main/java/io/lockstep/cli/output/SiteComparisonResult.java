@@ -38,7 +38,7 @@ public record SiteComparisonResult(long revision, long keys, long different, Lis
         switch (format) {
             case simple -> lines(out, here, there);
             case json -> out.line(json(here, there).toString());
-            case fields, table -> throw new UnsupportedOutputFormat();
+            case fields, table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 

@@ -15,7 +15,7 @@ public record SitePrinter(Format format) {
         switch (format) {
             case simple -> lines(out, site);
             case json -> out.line(json(site).toString());
-            case fields, table -> throw new UnsupportedOutputFormat();
+            case fields, table, protobuf -> throw new UnsupportedOutputFormat();
         }
     }
 

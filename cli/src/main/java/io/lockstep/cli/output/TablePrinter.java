@@ -1,63 +1,27 @@
 package io.lockstep.cli.output;
 
-import io.lockstep.api.AlarmResponse;
-import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.MemberListResponse;
 import io.lockstep.api.MoveLeaderResponse;
-import io.lockstep.api.PutResponse;
-import io.lockstep.api.RangeResponse;
-import io.lockstep.api.TxnResponse;
-import io.lockstep.api.WatchResponse;
 import io.lockstep.text.TextTable;
 import java.util.List;
 
 /** The format {@code -w table}, for responses that have columns. */
 record TablePrinter() implements ResponsePrinter {
     @Override
-    public void get(OutputBuffer out, RangeResponse answer) {
-        throw new UnsupportedOutputFormat();
-    }
-
-    @Override
-    public void put(OutputBuffer out, PutResponse answer) {
-        throw new UnsupportedOutputFormat();
-    }
-
-    @Override
-    public void delete(OutputBuffer out, DeleteRangeResponse answer) {
-        throw new UnsupportedOutputFormat();
-    }
-
-    @Override
-    public void txn(OutputBuffer out, TxnResponse answer) {
-        throw new UnsupportedOutputFormat();
-    }
-
-    @Override
-    public void watch(OutputBuffer out, WatchResponse answer) {
-        throw new UnsupportedOutputFormat();
-    }
-
-    @Override
-    public void members(OutputBuffer out, MemberListResponse answer) {
+    public void members(OutputBuffer out, MemberListResponse response) {
         table(
                 out,
                 List.of("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"),
-                SimplePrinter.memberRows(answer));
+                SimplePrinter.memberRows(response));
     }
 
     @Override
-    public void alarms(OutputBuffer out, AlarmResponse answer) {
-        throw new UnsupportedOutputFormat();
-    }
-
-    @Override
-    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse answer) {
+    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse response) {
         throw new UnsupportedOutputFormat("-w fields and -w table have nothing to show here: use simple or json");
     }
 
     @Override
-    public void status(OutputBuffer out, List<EndpointStatus> answers) {
+    public void status(OutputBuffer out, List<EndpointStatus> responses) {
         table(
                 out,
                 List.of(
@@ -71,25 +35,25 @@ record TablePrinter() implements ResponsePrinter {
                         "RAFT INDEX",
                         "RAFT APPLIED INDEX",
                         "ERRORS"),
-                SimplePrinter.statusRows(answers));
+                SimplePrinter.statusRows(responses));
     }
 
     @Override
-    public void hashes(OutputBuffer out, List<EndpointHash> answers) {
-        table(out, List.of("ENDPOINT", "HASH"), SimplePrinter.hashRows(answers));
+    public void hashes(OutputBuffer out, List<EndpointHash> responses) {
+        table(out, List.of("ENDPOINT", "HASH"), SimplePrinter.hashRows(responses));
     }
 
     @Override
-    public void health(OutputBuffer out, List<EndpointHealth> answers) {
+    public void health(OutputBuffer out, List<EndpointHealth> responses) {
         table(
                 out,
                 List.of("ENDPOINT", "HEALTH", "TOOK", "ERROR"),
-                answers.stream()
-                        .map(answer -> List.of(
-                                answer.endpoint(),
-                                Boolean.toString(answer.healthy()),
-                                GoStyleFormat.duration(answer.tookNanos()),
-                                answer.error()))
+                responses.stream()
+                        .map(response -> List.of(
+                                response.endpoint(),
+                                Boolean.toString(response.healthy()),
+                                GoStyleFormat.duration(response.tookNanos()),
+                                response.error()))
                         .toList());
     }
 

@@ -89,14 +89,14 @@ record MemberReplacement(RecoverCommand command, KvClient client, RunningCluster
             }
         }
         // This machine may reach only one of a member's two ports.
-        Predicate<String> answers = url -> ClusterRecovery.isListening(url)
+        Predicate<String> responses = url -> ClusterRecovery.isListening(url)
                 || members.stream()
                         .anyMatch(member -> member.getPeerURLsList().contains(url) && running.serves(member));
         return MemberReplacementPlan.of(
                 members,
                 new MemberReplacementPlan.Lost(id, name, memberDirectory.peerUrl(), isForeign),
                 Set.copyOf(command.lostNames()),
-                answers);
+                responses);
     }
 
     private static RejoinMarkerFile markerFor(

@@ -29,10 +29,11 @@ record MemberReplacementPlan(Optional<Member> old, String peerUrl, List<Member> 
 
     /**
      * @param alsoLost the names that the operator has declared lost. An earlier attempt may have removed those members
-     * @param answers whether a node runs with this peer URL
+     * @param responses whether a node runs with this peer URL
      * @throws CommandFailed if the cluster would refuse the new member, or a running one would be removed
      */
-    static MemberReplacementPlan of(List<Member> members, Lost lost, Set<String> alsoLost, Predicate<String> answers) {
+    static MemberReplacementPlan of(
+            List<Member> members, Lost lost, Set<String> alsoLost, Predicate<String> responses) {
         Optional<Member> old = find(members, lost, alsoLost);
         if (lost.isForeign() && !alsoLost.contains(lost.name())) {
             throw refused("the directory holds data with another cluster id, so check --endpoints. If the data is from"
@@ -48,7 +49,7 @@ record MemberReplacementPlan(Optional<Member> old, String peerUrl, List<Member> 
                 .toList();
         Stream.concat(Stream.of(peerUrl), removed.stream().map(member -> member.getPeerURLs(0)))
                 .distinct()
-                .filter(answers)
+                .filter(responses)
                 .findFirst()
                 .ifPresent(url -> {
                     throw refused("a member is running at " + url + ": stop it first, if it is the one to replace");
@@ -57,7 +58,7 @@ record MemberReplacementPlan(Optional<Member> old, String peerUrl, List<Member> 
                 .filter(member -> !removed.contains(member) && !member.getIsLearner())
                 .toList();
         List<String> down = voters.stream()
-                .filter(member -> member.getPeerURLsList().stream().noneMatch(answers))
+                .filter(member -> member.getPeerURLsList().stream().noneMatch(responses))
                 .map(MemberReplacementPlan::nameOf)
                 .toList();
         if (!down.isEmpty() && voters.size() - down.size() <= (voters.size() + 1) / 2) {

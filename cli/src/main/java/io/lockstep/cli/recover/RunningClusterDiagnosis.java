@@ -141,19 +141,19 @@ record RunningClusterDiagnosis(RecoverCommand command, KvClient client) {
 
     /** @throws CommandFailed if a member of another cluster answers at the member's address */
     private boolean answers(Member member) {
-        Optional<ResponseHeader> answer = header(member);
-        if (answer.isPresent() && answer.get().getMemberId() != member.getID()) {
+        Optional<ResponseHeader> response = header(member);
+        if (response.isPresent() && response.get().getMemberId() != member.getID()) {
             throw new CommandFailed(
                     named(member) + " answers as a member of another cluster, as after a recovery that"
                             + " this one has missed: both may accept writes, so stop one of the two (docs/operate/recovery.md)");
         }
-        return answer.isPresent();
+        return response.isPresent();
     }
 
     /** Whether this member, and not another at its address, answers clients. */
     boolean serves(Member member) {
         return header(member)
-                .filter(answer -> answer.getMemberId() == member.getID())
+                .filter(response -> response.getMemberId() == member.getID())
                 .isPresent();
     }
 

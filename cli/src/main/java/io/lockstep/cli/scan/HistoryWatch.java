@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A watch whose answers the command fetches one by one. The timeout runs only while the command waits for an
- * answer, so a slow reader of its output can't cause it.
+ * A watch whose responses the command fetches one by one. The timeout runs only while the command waits for a
+ * response, so a slow reader of its output can't cause it.
  */
 public final class HistoryWatch implements AutoCloseable {
     private final WatchResponseQueue responses = new WatchResponseQueue();
@@ -52,15 +52,15 @@ public final class HistoryWatch implements AutoCloseable {
 
     /** As {@link #next}, but empty if nothing comes in time. */
     public Optional<WatchResponse> poll(Duration timeout) {
-        WatchResponse answer = pollAny(timeout).orElse(null);
-        if (answer != null && answer.getCanceled() && answer.getCompactRevision() == 0) {
+        WatchResponse response = pollAny(timeout).orElse(null);
+        if (response != null && response.getCanceled() && response.getCompactRevision() == 0) {
             throw new CommandFailed(
-                    "the list is incomplete: the site's changes can't be watched: " + answer.getCancelReason());
+                    "the list is incomplete: the site's changes can't be watched: " + response.getCancelReason());
         }
-        return Optional.ofNullable(answer);
+        return Optional.ofNullable(response);
     }
 
-    /** As {@link #poll}, but a refusal is an answer too. */
+    /** As {@link #poll}, but a refusal is a response too. */
     public Optional<WatchResponse> pollAny(Duration timeout) {
         try {
             return responses.poll(timeout);

@@ -30,7 +30,7 @@ public final class LeaseLookup {
             for (long id : ids.subList(from, Math.min(from + AT_ONCE, ids.size()))) {
                 asked.put(id, client.raw().timeToLive(request.setID(id).build()));
             }
-            asked.forEach((id, answer) -> leases.put(id, InterruptibleWait.await(answer)));
+            asked.forEach((id, response) -> leases.put(id, InterruptibleWait.await(response)));
         }
         return leases;
     }

@@ -138,19 +138,19 @@ final class Completions {
                 .keysOnly()
                 .limit(MAX_KEYS);
         try {
-            RangeResponse answer = InterruptibleWait.await(shared.client(console, shared.options(), true)
+            RangeResponse response = InterruptibleWait.await(shared.client(console, shared.options(), true)
                     .withTimeout(TIMEOUT)
                     .raw()
                     .range(options.toRequest(ByteString.copyFromUtf8(begun))));
             List<String> keys = new ArrayList<>();
-            for (KeyValue found : answer.getKvsList()) {
+            for (KeyValue found : response.getKvsList()) {
                 String key = found.getKey().toStringUtf8();
                 if (found.getKey().isValidUtf8() && isTyped(key)) {
                     keys.add(key);
                 }
             }
-            return new LineEditor.Completions(keys, !answer.getMore(), true);
-        } catch (CommandFailed | ClientException noAnswer) {
+            return new LineEditor.Completions(keys, !response.getMore(), true);
+        } catch (CommandFailed | ClientException noResponse) {
             return LineEditor.Completions.NONE;
         }
     }

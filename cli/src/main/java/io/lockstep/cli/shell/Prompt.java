@@ -51,12 +51,12 @@ final class Prompt {
             long self = status.getHeader().getMemberId();
             return status.getLeader() == 0 ? " (no leader)" : status.getLeader() == self ? " (leader)" : "";
         } catch (ExecutionException refusedOrAway) {
-            boolean answers = refusedOrAway.getCause() instanceof ClientException failed
+            boolean responses = refusedOrAway.getCause() instanceof ClientException failed
                     && switch (failed.code()) {
                         case UNAVAILABLE, DEADLINE_EXCEEDED -> false;
                         default -> true;
                     };
-            return answers ? "" : " (unreachable)";
+            return responses ? "" : " (unreachable)";
         } catch (TimeoutException slow) {
             return " (unreachable)";
         } catch (InterruptedException ended) {

@@ -21,7 +21,7 @@ import java.util.Set;
 final class DeletionHistorySearch {
     private static final Duration POLL = Duration.ofMillis(200);
 
-    /** Ten minutes without an answer. A long history may have no deletion in the range. */
+    /** Ten minutes without a response. A long history may have no deletion in the range. */
     private static final int MAX_SILENT_POLLS = 3_000;
 
     private final KvClient site;
@@ -69,7 +69,7 @@ final class DeletionHistorySearch {
         }
     }
 
-    /** Returns the last answer, which says whether the site has ended the watch. */
+    /** Returns the last response, which says whether the site has ended the watch. */
     private WatchResponse read(List<ByteString> keys, long first, long newest) {
         Set<ByteString> wanted = Set.copyOf(keys);
         WatchCreateRequest request = WatchCreateRequest.newBuilder()
@@ -81,31 +81,31 @@ final class DeletionHistorySearch {
                 .build();
         try (HistoryWatch history = new HistoryWatch(site, request)) {
             while (true) {
-                WatchResponse answer = next(history);
-                answer.getEventsList().stream()
+                WatchResponse response = next(history);
+                response.getEventsList().stream()
                         .map(event -> event.getKv().getKey())
                         .filter(wanted::contains)
                         .forEach(found::add);
-                if (answer.getCanceled() || answer.getCompactRevision() > 0 || reached(answer) >= newest) {
-                    return answer;
+                if (response.getCanceled() || response.getCompactRevision() > 0 || reached(response) >= newest) {
+                    return response;
                 }
             }
         }
     }
 
-    private static long reached(WatchResponse answer) {
-        List<Event> events = answer.getEventsList();
+    private static long reached(WatchResponse response) {
+        List<Event> events = response.getEventsList();
         if (!events.isEmpty()) {
             return events.get(events.size() - 1).getKv().getModRevision();
         }
-        return answer.getCreated() ? 0 : answer.getHeader().getRevision();
+        return response.getCreated() ? 0 : response.getHeader().getRevision();
     }
 
     private static WatchResponse next(HistoryWatch history) {
         for (int polls = 0; polls < MAX_SILENT_POLLS; polls++) {
-            Optional<WatchResponse> answer = history.pollAny(POLL);
-            if (answer.isPresent()) {
-                return answer.get();
+            Optional<WatchResponse> response = history.pollAny(POLL);
+            if (response.isPresent()) {
+                return response.get();
             }
             history.askProgress();
         }

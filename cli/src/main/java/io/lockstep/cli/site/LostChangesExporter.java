@@ -105,14 +105,15 @@ final class LostChangesExporter {
                 .setKey(PagedKeyReader.ZERO)
                 .setSerializable(true)
                 .build();
-        List<ResponseHeader> answers = site.endpoints().stream()
-                .map(member -> site.raw().range(member, any).handle((answer, failure) -> Optional.ofNullable(answer)))
+        List<ResponseHeader> responses = site.endpoints().stream()
+                .map(member ->
+                        site.raw().range(member, any).handle((response, failure) -> Optional.ofNullable(response)))
                 .toList()
                 .stream()
-                .flatMap(answer -> InterruptibleWait.await(answer).stream())
-                .map(answer -> answer.getHeader())
+                .flatMap(response -> InterruptibleWait.await(response).stream())
+                .map(response -> response.getHeader())
                 .toList();
-        if (answers.stream().noneMatch(header -> header.getMemberId() == current)) {
+        if (responses.stream().noneMatch(header -> header.getMemberId() == current)) {
             InterruptibleWait.await(site.raw().range(any)); // Throws if the user lacks read permission.
             String name = MemberNamesAndEndpoints.names(site, List.of(current)).stream()
                     .findAny()
@@ -120,7 +121,7 @@ final class LostChangesExporter {
             throw new CommandFailed("the newest revision is unknown: member " + name
                     + " has stopped answering; run the command again with the endpoints of single members");
         }
-        return answers.stream().mapToLong(ResponseHeader::getRevision).max().orElseThrow();
+        return responses.stream().mapToLong(ResponseHeader::getRevision).max().orElseThrow();
     }
 
     /** Lists changes from the history. Returns 0, or the compact revision if compaction prevented the listing. */
@@ -174,11 +175,11 @@ final class LostChangesExporter {
                 if (prompt.isEmpty() && from <= listed + 1 && isNextSkipped(newest)) {
                     break;
                 }
-                WatchResponse answer = prompt.orElseGet(() -> history.next(SILENCE));
-                if (answer.getCompactRevision() > 0) {
-                    return answer.getCompactRevision();
+                WatchResponse response = prompt.orElseGet(() -> history.next(SILENCE));
+                if (response.getCompactRevision() > 0) {
+                    return response.getCompactRevision();
                 }
-                if (!list(answer.getEventsList(), newest)) {
+                if (!list(response.getEventsList(), newest)) {
                     break;
                 }
             }

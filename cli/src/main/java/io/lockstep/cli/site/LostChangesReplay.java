@@ -51,8 +51,9 @@ final class LostChangesReplay {
             keys.subList(from, Math.min(keys.size(), from + READS_AT_ONCE)).stream()
                     .map(key -> site.raw().range(GetOptions.DEFAULT.toRequest(key)))
                     .toList()
-                    .forEach(answer ->
-                            InterruptibleWait.await(answer).getKvsList().forEach(key -> found.put(key.getKey(), key)));
+                    .forEach(response -> InterruptibleWait.await(response)
+                            .getKvsList()
+                            .forEach(key -> found.put(key.getKey(), key)));
         }
         found.forEach((key, value) -> expected.put(key, value.getModRevision()));
         findInHistory(changes);
@@ -107,9 +108,9 @@ final class LostChangesReplay {
     }
 
     private void findDeleted(List<ByteString> absent) {
-        Map<ByteString, CompletableFuture<ConflictsResponse>> answers = new HashMap<>();
+        Map<ByteString, CompletableFuture<ConflictsResponse>> responses = new HashMap<>();
         for (ByteString key : absent) {
-            answers.put(
+            responses.put(
                     key,
                     site.raw()
                             .conflicts(ConflictsRequest.newBuilder()
@@ -117,9 +118,9 @@ final class LostChangesReplay {
                                     .setOnlyDeletion(true)
                                     .build()));
         }
-        answers.entrySet().stream()
-                .filter(answer -> InterruptibleWait.await(answer.getValue()).getDeleted())
-                .forEach(answer -> deleted.add(answer.getKey()));
+        responses.entrySet().stream()
+                .filter(response -> InterruptibleWait.await(response.getValue()).getDeleted())
+                .forEach(response -> deleted.add(response.getKey()));
     }
 
     /** The keys that are absent because they were deleted since, here or at a site that shares them. */
@@ -188,12 +189,12 @@ final class LostChangesReplay {
 
     /** Writes the batch in one transaction. Returns false without writing if a client has changed one of its keys. */
     boolean write(List<LostChange> batch) {
-        TxnResponse answer = InterruptibleWait.await(site.raw().txn(request(batch)));
-        if (answer.getSucceeded()) {
-            long revision = answer.getHeader().getRevision();
+        TxnResponse response = InterruptibleWait.await(site.raw().txn(request(batch)));
+        if (response.getSucceeded()) {
+            long revision = response.getHeader().getRevision();
             batch.forEach(change -> expected.put(change.key(), change.now().isPresent() ? revision : 0));
         }
-        return answer.getSucceeded();
+        return response.getSucceeded();
     }
 
     private TxnRequest request(List<LostChange> changes) {

@@ -60,7 +60,7 @@ final class SitePromoteCommand extends SiteRoleCommand {
         long newest = site.status().link().map(link -> link.newestRevision()).orElse(0L);
         Optional<Duration> heard = site.status().link().flatMap(link -> link.heardAgo());
         // A source that can't be followed may have a different history, so its revision is not comparable. The link
-        // counts as connected for a while after the last answer, so it says nothing about the present.
+        // counts as connected for a while after the last response, so it says nothing about the present.
         Optional<String> refusal = site.status()
                 .link()
                 .filter(link -> link.connected())

@@ -165,16 +165,16 @@ final class EtcdToBackupCopier {
     /** Collects the changes of the first watched revision, which arrive in one response. */
     private record Changes(long revision, CompletableFuture<List<Event>> changes) implements WatchListener {
         @Override
-        public void onAnswer(WatchResponse answer) {
-            if (answer.getEventsCount() > 0) {
-                changes.complete(answer.getEventsList().stream()
+        public void onAnswer(WatchResponse response) {
+            if (response.getEventsCount() > 0) {
+                changes.complete(response.getEventsList().stream()
                         .filter(event -> event.getKv().getModRevision() == revision)
                         .toList());
             }
         }
 
         @Override
-        public void onCompacted(WatchResponse answer) {
+        public void onCompacted(WatchResponse response) {
             changes.complete(List.of()); // the next read fails and reports the compaction
         }
 

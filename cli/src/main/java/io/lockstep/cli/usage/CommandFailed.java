@@ -9,6 +9,11 @@ public final class CommandFailed extends RuntimeException {
     public static final int FAILED = 1;
     /** The arguments were invalid. */
     public static final int USAGE = 2;
+    /**
+     * Nothing was done, because another client holds the lock or has changed the key. This is {@code EX_TEMPFAIL} of
+     * sysexits.h, which the command of {@code kv lock} is unlikely to return itself.
+     */
+    public static final int CONFLICT = 75;
     /** Ctrl-C interrupted the command. Shells report SIGINT like this. */
     public static final int INTERRUPTED = 130;
     /** The next program in the pipe has stopped reading, as {@code head} does. Shells report SIGPIPE like this. */
@@ -27,6 +32,10 @@ public final class CommandFailed extends RuntimeException {
 
     public static CommandFailed usage(String message) {
         return new CommandFailed(message, USAGE);
+    }
+
+    public static CommandFailed conflict(String message) {
+        return new CommandFailed(message, CONFLICT);
     }
 
     public CommandFailed reworded(String message) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Explains a wrong command line in the user's terms. Picocli's own messages mention indexes and Java types. */
 public final class UsageErrorMessages {
     /**
-     * Options of Redis, Consul, kubectl and etcdctl 2.
+     * Options of Redis, Consul, kubectl, flock and etcdctl 2.
      *
      * @param needs an option of the commands for which the advice holds
      */
@@ -30,6 +30,12 @@ public final class UsageErrorMessages {
             new Foreign("--?keys", "--keys-only", "--keys-only"),
             new Foreign("--?stale", "--consistency", "--consistency stale"),
             new Foreign("--?(ex|expire|expires|expiry)", "--ttl", "--ttl"),
+            new Foreign("--?(timeout|nonblock|try)|-n", "--wait", "--wait TIME"),
+            new Foreign(
+                    "--?(if-absent|if-not-exists|nx|cas)",
+                    "--if-mod-rev",
+                    "--if-mod-rev N, with 0 for a key that must not exist"),
+            new Foreign("--?(count|once|max-events)|-n", "--progress-notify", "--limit N"),
             new Foreign("--?(server|host|http-addr|peers?)", "--endpoints", "--endpoints HOST:PORT"));
 
     private static final String STOP_ONE_NODE = "this command stops all nodes, and \"kv kill NODE\" stops one";

@@ -74,6 +74,7 @@ final class TxnParserTest {
         //put a 1//                       | can never run
         /get a --at 1h///                 | can't have --at
         /put a 1 --ack sites///           | can't have --ack sites
+        /put a 1 --if-mod-rev 4///        | write the condition mod("KEY") = "4"
         /del a --ack all///               | can't have --ack all
         /put a b --endpoints x:1///       | can't name a cluster
         """)

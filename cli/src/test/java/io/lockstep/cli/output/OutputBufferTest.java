@@ -18,7 +18,7 @@ class OutputBufferTest {
     private static final String NAMES_THE_WINDOW = "x\u001b]0;owned\u0007y";
     private static final String SHOWN = "x\\u001b]0;owned\\u0007y";
 
-    private static RangeResponse answer(String key, String value) {
+    private static RangeResponse response(String key, String value) {
         return RangeResponse.newBuilder()
                 .addKvs(KeyValue.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
@@ -28,7 +28,7 @@ class OutputBufferTest {
 
     private static String get(boolean terminal, String key, String value) {
         OutputBuffer out = new OutputBuffer(terminal);
-        new SimplePrinter(false, false).get(out, answer(key, value));
+        new SimplePrinter(false, false).get(out, response(key, value));
         return out.toString();
     }
 

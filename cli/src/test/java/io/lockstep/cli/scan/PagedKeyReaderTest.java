@@ -8,7 +8,7 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
-import io.lockstep.fixtures.RewrittenAnswers;
+import io.lockstep.fixtures.RewrittenResponses;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +60,7 @@ final class PagedKeyReaderTest {
     @Test
     void next_afterALargeDeletion_skipsTheDeletedKeysInSeveralCalls() {
         AtomicInteger calls = new AtomicInteger();
-        var counted = new RewrittenAnswers<>(RangeResponse.class, page -> {
+        var counted = new RewrittenResponses<>(RangeResponse.class, page -> {
             calls.incrementAndGet();
             return page;
         });
@@ -83,6 +83,8 @@ final class PagedKeyReaderTest {
             client.keys().delete(KeyRange.prefix("gone"));
             long deletion = client.keys().read("kept").served().revision();
             client.keys().put("kept", "new");
+            // If the range still had the same keys, the member would not visit the deleted ones at all.
+            client.keys().put("created later", "new");
             calls.set(0);
 
             assertThat(new PagedKeyReader(client, deletion).next())

@@ -18,7 +18,7 @@ import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.PutOptions;
 import io.lockstep.fixtures.Requests;
-import io.lockstep.fixtures.RewrittenAnswers;
+import io.lockstep.fixtures.RewrittenResponses;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.error.KvError;
 import io.lockstep.proto.share.ChangeShareRequest;
@@ -277,11 +277,11 @@ final class SiteReplayTest {
                 .join()
                 .getHeader()
                 .getRevision();
-        var tooLarge = new RewrittenAnswers<>(
+        var tooLarge = new RewrittenResponses<>(
                 WatchResponse.class,
-                answer -> answer.getEventsCount() < 2
-                        ? answer
-                        : answer.toBuilder()
+                response -> response.getEventsCount() < 2
+                        ? response
+                        : response.toBuilder()
                                 .clearEvents()
                                 .setCanceled(true)
                                 .setCancelReason(KvError.REVISION_TOO_LARGE.text())

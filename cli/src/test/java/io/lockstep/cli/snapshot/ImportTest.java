@@ -69,13 +69,13 @@ class ImportTest {
         CompletableFuture<WatchResponse> first = new CompletableFuture<>();
         WatchListener listener = new WatchListener() {
             @Override
-            public void onAnswer(WatchResponse answer) {
-                first.complete(answer);
+            public void onAnswer(WatchResponse response) {
+                first.complete(response);
             }
 
             @Override
-            public void onCompacted(WatchResponse answer) {
-                first.complete(answer);
+            public void onCompacted(WatchResponse response) {
+                first.complete(response);
             }
 
             @Override

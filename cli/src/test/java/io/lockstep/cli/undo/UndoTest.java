@@ -83,10 +83,10 @@ final class UndoTest {
     }
 
     /** Runs the command at a terminal. While the question is open, something else happens. */
-    private KvRun.Result undoAsked(String line, Runnable meanwhile, String answer) {
+    private KvRun.Result undoAsked(String line, Runnable meanwhile, String response) {
         System.setProperty("kv.typed", "true");
         try {
-            return undo(line, new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)) {
+            return undo(line, new ByteArrayInputStream(response.getBytes(StandardCharsets.UTF_8)) {
                 @Override
                 public synchronized int read() {
                     interfere();

@@ -129,7 +129,7 @@ final class WrongClockTest {
         putAt(1, "app/early", "1");
         putAt(YEAR_MINUTES, "other", "1");
         putAt(YEAR_MINUTES, "other", "2");
-        skippedNanos.addAndGet(Duration.ofHours(2).toNanos()); // the retention takes its next look
+        skippedNanos.addAndGet(Duration.ofHours(2).toNanos()); // the retention makes its next check
         awaitNote("jump");
         putAt(10, "app/late", "1");
         putAt(20, "app/early", "mistake");

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** The clients that stay with one machine each. They write between the actions, and enter the answers in the ledger. */
+/** The clients that stay with one machine each. They write between the actions, and enter the responses in the ledger. */
 final class Clients {
     static final String SHARED = "shared/";
 
@@ -84,12 +84,12 @@ final class Clients {
         if (!acceptsWrites(at)) {
             return false;
         }
-        MachineObservation look = at.live().orElseThrow();
+        MachineObservation observed = at.live().orElseThrow();
         for (String prefix : world.setup.shares() ? List.of(OWN, SHARED) : List.of(OWN)) {
             put(at, prefix + world.ledger.nextNumber());
             put(at, prefix + world.ledger.nextNumber());
             List<String> old =
-                    List.copyOf(look.values(key -> key.startsWith(prefix)).keySet());
+                    List.copyOf(observed.values(key -> key.startsWith(prefix)).keySet());
             if (!old.isEmpty()) {
                 put(at, old.get(world.random.nextInt(old.size())));
                 delete(at, old.get(world.random.nextInt(old.size())));
@@ -106,8 +106,8 @@ final class Clients {
     private boolean put(WalkMachine at, String key) {
         String value = at.name + world.ledger.nextNumber();
         var request = PutOptions.DEFAULT.previous().toRequest(bytes(key), bytes(value));
-        Optional<PutResponse> answer = answer(at, key, () -> at.client().raw().put(request));
-        answer.ifPresent(put -> {
+        Optional<PutResponse> response = answer(at, key, () -> at.client().raw().put(request));
+        response.ifPresent(put -> {
             world.ledger.put(key, value);
             if (put.hasPrevKv()) {
                 world.ledger.replaced(put.getPrevKv().getValue().toStringUtf8(), at, false);
@@ -115,7 +115,7 @@ final class Clients {
             world.ledger.acknowledged(
                     put.getHeader().getClusterId(), put.getHeader().getRevision(), key + "=" + value);
         });
-        return answer.isPresent();
+        return response.isPresent();
     }
 
     private void delete(WalkMachine at, String key) {

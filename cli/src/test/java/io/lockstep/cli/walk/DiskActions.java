@@ -104,8 +104,9 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
             return UNCHANGED;
         }
         oracles.settle();
-        boolean atRest =
-                at.live().filter(look -> look.data().equals(before.data())).isPresent();
+        boolean atRest = at.live()
+                .filter(observed -> observed.data().equals(before.data()))
+                .isPresent();
         at.backup = new WalkMachine.Backup(
                 file, before.status().revision(), Optional.of(before.data()).filter(data -> atRest));
         return CHANGED;

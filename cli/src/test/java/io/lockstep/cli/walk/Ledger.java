@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /**
  * What the clients were promised. Every put has a value of its own, so a value names its write. The ledger knows only
- * the answers that clients got, and nothing of the product's rules.
+ * the responses that clients got, and nothing of the product's rules.
  */
 final class Ledger {
     /** The acknowledged values that nobody has replaced, each with its key. They must be somewhere. */
@@ -110,22 +110,25 @@ final class Ledger {
      * may show less than it has.
      */
     private Optional<MachineObservation> onDisk(WalkMachine place) {
-        return place.seen().map(look -> isBehindItself(place, look) && !place.hasLeader() ? served.get(place) : look);
+        return place.seen()
+                .map(observed -> isBehindItself(place, observed) && !place.hasLeader() ? served.get(place) : observed);
     }
 
     boolean holds(WalkMachine place, String value) {
         return onDisk(place)
-                .filter(look -> look.conflicts().contains(value)
-                        || look.keys().values().stream().map(KeyValue::value).anyMatch(value::equals))
+                .filter(observed -> observed.conflicts().contains(value)
+                        || observed.keys().values().stream()
+                                .map(KeyValue::value)
+                                .anyMatch(value::equals))
                 .isPresent();
     }
 
     /** O1: each value that is owed is on some disk, or in one of the saved lists. */
     Optional<Violation> findLost(List<WalkMachine> places, String savedLists) {
         Set<String> held = new HashSet<>();
-        places.forEach(place -> onDisk(place).ifPresent(look -> {
-            held.addAll(look.data().values());
-            held.addAll(look.conflicts());
+        places.forEach(place -> onDisk(place).ifPresent(observed -> {
+            held.addAll(observed.data().values());
+            held.addAll(observed.conflicts());
         }));
         List<String> lost = owed.entrySet().stream()
                 .filter(write -> !held.contains(write.getKey()))
@@ -138,8 +141,8 @@ final class Ledger {
     }
 
     /** O6: a machine does not serve a value again once it has served its replacement. */
-    Optional<Violation> findReturned(WalkMachine place, MachineObservation look) {
-        return look.data().entrySet().stream()
+    Optional<Violation> findReturned(WalkMachine place, MachineObservation observed) {
+        return observed.data().entrySet().stream()
                 .filter(key -> pastOf(place).contains(key.getValue()))
                 .findFirst()
                 .map(key -> new Violation(
@@ -150,22 +153,22 @@ final class Ledger {
     }
 
     /** Whether a machine has restarted, and has yet to apply its log as far as before. */
-    boolean isBehindItself(WalkMachine place, MachineObservation look) {
+    boolean isBehindItself(WalkMachine place, MachineObservation observed) {
         MachineObservation before = served.get(place);
-        return before != null && look.status().revision() < before.status().revision();
+        return before != null && observed.status().revision() < before.status().revision();
     }
 
     /** Notes what a machine serves once a step has settled. */
-    void settled(WalkMachine place, MachineObservation look) {
-        if (isBehindItself(place, look)) {
+    void settled(WalkMachine place, MachineObservation observed) {
+        if (isBehindItself(place, observed)) {
             return;
         }
-        MachineObservation before = served.put(place, look);
+        MachineObservation before = served.put(place, observed);
         if (before != null) {
-            Set<String> now = new HashSet<>(look.data().values());
+            Set<String> now = new HashSet<>(observed.data().values());
             before.data().values().stream()
                     .filter(value -> replaced.containsKey(value) && !now.contains(value))
-                    .filter(value -> !look.conflicts().contains(value))
+                    .filter(value -> !observed.conflicts().contains(value))
                     .forEach(pastOf(place)::add);
         }
     }

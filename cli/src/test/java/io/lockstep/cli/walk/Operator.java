@@ -17,7 +17,7 @@ final class Operator {
     private static final Pattern CHOICE = Pattern.compile("--(at|rev) (\\d+|latest)\\b(?!-)( --run \\w+)?");
 
     /** Commands that only show something. */
-    private static final Pattern LOOKS = Pattern.compile("(site (status|lost|verify)|alarm list|conflicts|get).*");
+    private static final Pattern READ_ONLY = Pattern.compile("(site (status|lost|verify)|alarm list|conflicts|get).*");
 
     /** What one command has printed. */
     record Said(int exitCode, String text) {
@@ -30,7 +30,7 @@ final class Operator {
             return ADVICE.matcher(text)
                     .results()
                     .map(found -> found.group(1))
-                    .filter(command -> !LOOKS.matcher(command).matches())
+                    .filter(command -> !READ_ONLY.matcher(command).matches())
                     .toList();
         }
 
@@ -105,8 +105,9 @@ final class Operator {
             world.ledger.allowDeletedKeys();
             // There too: a key from before the sharing "ranks below every write to a shared key, and stays listed".
             world.places.stream()
-                    .filter(site ->
-                            site.seen().filter(look -> look.shares().isEmpty()).isPresent())
+                    .filter(site -> site.seen()
+                            .filter(observed -> observed.shares().isEmpty())
+                            .isPresent())
                     .forEach(world.ledger::allowOlderValues);
         }
         if (command.contains("--copy")) {
@@ -119,8 +120,9 @@ final class Operator {
         if (command.matches("site unshare.*--force.*")) {
             // kv help site unshare, on --force: "Hidden versions are lost here."
             at.seen()
-                    .ifPresent(look -> world.ledger.excuse(value ->
-                            look.conflicts().contains(value) && !look.data().containsValue(value)));
+                    .ifPresent(observed ->
+                            world.ledger.excuse(value -> observed.conflicts().contains(value)
+                                    && !observed.data().containsValue(value)));
         }
     }
 

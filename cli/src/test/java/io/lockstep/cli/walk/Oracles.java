@@ -66,13 +66,13 @@ final class Oracles {
 
     /** @throws Violation if one lasts */
     void settle() {
-        within(UNREST, () -> look() && stuck.containsAll(unrest));
+        within(UNREST, () -> observeAll() && stuck.containsAll(unrest));
         stuck = unrest;
-        if (!found.isEmpty() && !within(World.TIMEOUT, this::look) && !found.isEmpty()) {
+        if (!found.isEmpty() && !within(World.TIMEOUT, this::observeAll) && !found.isEmpty()) {
             throw found.get(0);
         }
         for (WalkMachine place : world.running()) {
-            place.live().ifPresent(look -> world.ledger.settled(place, look));
+            place.live().ifPresent(observed -> world.ledger.settled(place, observed));
             if (place.live().filter(MachineObservation::isCaughtUp).isPresent()) {
                 world.sourceOf(place).ifPresent(source -> place.history = source.history);
             }
@@ -82,19 +82,19 @@ final class Oracles {
     /** Looks at the machines again and again, until the condition holds or the time is over. */
     boolean comesToHold(BooleanSupplier condition) {
         return within(World.TIMEOUT, () -> {
-            look();
+            observeAll();
             return condition.getAsBoolean();
         });
     }
 
     /** Whether every election is over and every link works. */
     boolean isAtRest() {
-        return look() && unrest.isEmpty();
+        return observeAll() && unrest.isEmpty();
     }
 
     /** Returns the rules that are broken right now, without waiting. */
     List<String> brokenRules() {
-        look();
+        observeAll();
         return found.stream().map(Violation::rule).toList();
     }
 
@@ -107,22 +107,22 @@ final class Oracles {
     }
 
     /** Looks at all machines, and returns whether the oracles are content. */
-    private boolean look() {
+    private boolean observeAll() {
         unrest = new HashSet<>();
         found = new ArrayList<>();
-        world.places.forEach(this::lookAt);
+        world.places.forEach(this::observeMachine);
         world.ledger.findLost(world.places, world.savedLists()).ifPresent(found::add);
         for (WalkMachine place : world.places) {
-            place.live().ifPresent(look -> judge(place, look));
+            place.live().ifPresent(observed -> judge(place, observed));
         }
         return found.isEmpty();
     }
 
-    private void lookAt(WalkMachine place) {
+    private void observeMachine(WalkMachine place) {
         place.endIfFatal().ifPresent(why -> world.note(place + " stops: " + why));
         try {
             if (place.runs()) {
-                place.lookAgain();
+                place.observeAgain();
             }
         } catch (ClientException | CompletionException silent) {
             unrest.add(place + " does not answer");
@@ -130,12 +130,12 @@ final class Oracles {
         }
     }
 
-    private void judge(WalkMachine place, MachineObservation look) {
+    private void judge(WalkMachine place, MachineObservation observed) {
         // consistency.md: after a crash, stale reads "can show an older state than before, until it has a leader".
-        if (place.hasLeader() || !world.ledger.isBehindItself(place, look)) {
-            world.ledger.findReturned(place, look).ifPresent(found::add);
+        if (place.hasLeader() || !world.ledger.isBehindItself(place, observed)) {
+            world.ledger.findReturned(place, observed).ifPresent(found::add);
         }
-        RoamingClient.findCountedTwice(place, look).ifPresent(found::add);
+        RoamingClient.findCountedTwice(place, observed).ifPresent(found::add);
         if (world.setup.isCluster()) {
             judgeMember(place);
             return;
@@ -143,10 +143,10 @@ final class Oracles {
         if (!place.node().isLeader()) {
             unrest.add(place + " is starting");
         }
-        if (look.follows()) {
-            world.sourceOf(place).ifPresent(source -> judgeStandby(place, look, source));
+        if (observed.follows()) {
+            world.sourceOf(place).ifPresent(source -> judgeStandby(place, observed, source));
         }
-        look.peers().forEach(peer -> world.place(peer.site()).ifPresent(other -> judgePeer(place, peer, other)));
+        observed.peers().forEach(peer -> world.place(peer.site()).ifPresent(other -> judgePeer(place, peer, other)));
         world.others(place).forEach(other -> judgeLeaders(place, other));
     }
 
@@ -167,11 +167,11 @@ final class Oracles {
     }
 
     /** O2: a standby that is "0 behind" has exactly the keys of its source. */
-    private void judgeStandby(WalkMachine standby, MachineObservation look, WalkMachine source) {
+    private void judgeStandby(WalkMachine standby, MachineObservation observed, WalkMachine source) {
         if (!world.reach(standby, source) || !source.leads()) {
             return;
         }
-        if (!look.isCaughtUp()) {
+        if (!observed.isCaughtUp()) {
             unrest.add(standby + " does not follow " + source);
             return;
         }
@@ -200,10 +200,10 @@ final class Oracles {
             return;
         }
         String rule = "O2 a link works, but the peers differ";
-        compare(rule, site, other, look -> look.values(key -> key.startsWith(Clients.SHARED)));
+        compare(rule, site, other, observed -> observed.values(key -> key.startsWith(Clients.SHARED)));
         if (other.live().orElseThrow().status().problem().isEmpty()
                 && site.live().orElseThrow().status().problem().isEmpty()) {
-            compare(rule, site, other, look -> Map.of("conflicts", look.conflicts()));
+            compare(rule, site, other, observed -> Map.of("conflicts", observed.conflicts()));
         }
     }
 

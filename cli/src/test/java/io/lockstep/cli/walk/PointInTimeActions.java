@@ -19,7 +19,7 @@ record PointInTimeActions(World world, Operator operator, DiskActions disks) {
 
     private static Map<String, String> mistaken(WalkMachine at) {
         return at.live()
-                .map(look -> look.values(key -> key.startsWith("config/")))
+                .map(observed -> observed.values(key -> key.startsWith("config/")))
                 .orElse(Map.of());
     }
 
@@ -57,8 +57,9 @@ record PointInTimeActions(World world, Operator operator, DiskActions disks) {
                         .ok())) {
             return Outcome.UNCHANGED;
         }
-        boolean atRest =
-                at.live().filter(look -> look.data().equals(before.data())).isPresent();
+        boolean atRest = at.live()
+                .filter(observed -> observed.data().equals(before.data()))
+                .isPresent();
         world.destroyDisk(at);
         operator.insist(at, "recover --config-file " + at.machine.settingsFile() + source + " --yes");
         world.start(at);

@@ -68,8 +68,8 @@ final class RoamingClient implements AutoCloseable {
     }
 
     /** O6: an addition counts at most once, whatever the client had to repeat. */
-    static Optional<Violation> findCountedTwice(WalkMachine place, MachineObservation look) {
-        return look.values(key -> key.startsWith(COUNTER)).values().stream()
+    static Optional<Violation> findCountedTwice(WalkMachine place, MachineObservation observed) {
+        return observed.values(key -> key.startsWith(COUNTER)).values().stream()
                 .map(sum -> Long.toString(Long.parseLong(sum), 4))
                 .filter(digits -> !digits.matches("[01]*"))
                 .findFirst()

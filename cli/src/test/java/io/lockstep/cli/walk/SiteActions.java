@@ -77,17 +77,17 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
     private List<String> roles() {
         return world.places.stream()
                 .flatMap(place -> place.live().stream())
-                .map(look -> List.of(
-                                look.status().role(),
-                                look.status().source(),
-                                look.status().standbys(),
-                                look.status().others(),
-                                look.status().timeline(),
-                                look.isCaughtUp(),
-                                look.shares().stream()
+                .map(observed -> List.of(
+                                observed.status().role(),
+                                observed.status().source(),
+                                observed.status().standbys(),
+                                observed.status().others(),
+                                observed.status().timeline(),
+                                observed.isCaughtUp(),
+                                observed.shares().stream()
                                         .map(share -> share.progress().origin())
                                         .toList(),
-                                look.peers().stream()
+                                observed.peers().stream()
                                         .map(peer -> peer.name() + peer.works())
                                         .toList())
                         .toString())
@@ -95,10 +95,10 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
     }
 
     Outcome obey(WalkMachine at) {
-        MachineObservation look = at.live().orElseThrow();
-        boolean isWell = look.status().problem().isEmpty()
-                && (look.leads() || look.isCaughtUp())
-                && look.peers().stream().allMatch(SharedPrefix.Peer::works);
+        MachineObservation observed = at.live().orElseThrow();
+        boolean isWell = observed.status().problem().isEmpty()
+                && (observed.leads() || observed.isCaughtUp())
+                && observed.peers().stream().allMatch(SharedPrefix.Peer::works);
         if (isWell || world.isCut()) {
             return SKIPPED;
         }
@@ -122,7 +122,7 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
         Optional<Map<String, String>> owed = world.sourceOf(at)
                 .filter(source -> source.leads() && at.live().orElseThrow().follows())
                 .flatMap(WalkMachine::live)
-                .map(look -> look.values(key -> key.startsWith(Clients.OWN)));
+                .map(observed -> observed.values(key -> key.startsWith(Clients.OWN)));
         Outcome outcome = change(at, "site switch --wait 5s");
         if (at.leads() && owed.isPresent()) {
             Map<String, String> now = at.live().orElseThrow().values(key -> key.startsWith(Clients.OWN));
@@ -179,8 +179,8 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
     }
 
     Outcome forget(WalkMachine at) {
-        MachineObservation look = at.live().orElseThrow();
-        return Stream.concat(look.status().standbys().stream(), look.status().others().stream())
+        MachineObservation observed = at.live().orElseThrow();
+        return Stream.concat(observed.status().standbys().stream(), observed.status().others().stream())
                 .flatMap(site -> world.place(site).stream())
                 .min(Comparator.comparing(WalkMachine::runs))
                 .map(other -> change(at, "site forget " + other.address()))
@@ -200,7 +200,7 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
     }
 
     private static boolean hasName(WalkMachine place) {
-        return place.seen().filter(look -> !look.shares().isEmpty()).isPresent();
+        return place.seen().filter(observed -> !observed.shares().isEmpty()).isPresent();
     }
 
     Outcome unshare(WalkMachine at, String options) {

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes the past hard to find, and asks for it. O8: each answer is the true state, or a refusal that leads to it. */
+/** Makes the past hard to find, and asks for it. O8: each response is the true state, or a refusal that leads to it. */
 record TimeLookupActions(World world, Operator operator, Oracles oracles) {
     private static final String KEY = "moment";
     private static final Pattern REVISION = Pattern.compile("(?:\"revision\":|had revision) ?(\\d+)");

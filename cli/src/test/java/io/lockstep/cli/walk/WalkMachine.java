@@ -62,7 +62,7 @@ final class WalkMachine implements AutoCloseable {
     private final Cable cable;
     private final String address;
     private @Nullable KvClient client;
-    private @Nullable MachineObservation look;
+    private @Nullable MachineObservation observed;
     private CompletableFuture<String> fatal = new CompletableFuture<>();
 
     WalkMachine(String name, Machine machine, boolean users) throws IOException {
@@ -191,13 +191,13 @@ final class WalkMachine implements AutoCloseable {
         return hasLeader() && MemberStages.areSettled(node());
     }
 
-    void lookAgain() {
-        look = MachineObservation.at(client(), look == null ? Set.of() : look.conflicts());
+    void observeAgain() {
+        observed = MachineObservation.at(client(), observed == null ? Set.of() : observed.conflicts());
     }
 
     /** The last look at this disk, even if the node is stopped now. Empty if the disk has been replaced since. */
     Optional<MachineObservation> seen() {
-        return Optional.ofNullable(look);
+        return Optional.ofNullable(observed);
     }
 
     boolean hasKeys() {
@@ -214,8 +214,8 @@ final class WalkMachine implements AutoCloseable {
         return live().filter(MachineObservation::leads).isPresent() && node().isLeader();
     }
 
-    void forgetLook() {
-        look = null;
+    void forgetObservation() {
+        observed = null;
     }
 
     @Override

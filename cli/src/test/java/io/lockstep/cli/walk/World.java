@@ -131,7 +131,7 @@ final class World implements AutoCloseable {
     }
 
     Optional<WalkMachine> sourceOf(WalkMachine standby) {
-        return standby.seen().flatMap(look -> look.status().source()).flatMap(this::place);
+        return standby.seen().flatMap(observed -> observed.status().source()).flatMap(this::place);
     }
 
     List<WalkMachine> running() {
@@ -216,7 +216,7 @@ final class World implements AutoCloseable {
     void moveDataAway(WalkMachine place) {
         crash(place);
         Folders.delete(place.disk());
-        place.forgetLook();
+        place.forgetObservation();
         place.dropForce();
         ledger.allowOlderValues(place);
     }

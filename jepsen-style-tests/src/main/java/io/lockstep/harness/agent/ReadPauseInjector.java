@@ -35,12 +35,12 @@ public final class ReadPauseInjector implements FaultInjectionDecorator {
     public static final String PROPERTY = "lockstep.test.stop-at";
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadPauseInjector.class);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** If no thread reaches the next stopping point within this time, that point is skipped. */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The minimum extra sleep of the thread that stopped the process: enough for clients to get their late answers and
+     * The minimum extra sleep of the thread that stopped the process: enough for clients to get their late responses and
      * ask again.
      */
     private static final long MIN_BEHIND_MILLIS = 100;
@@ -55,7 +55,7 @@ public final class ReadPauseInjector implements FaultInjectionDecorator {
         MARKED,
         /** The leader was asked for the read index, and has not answered yet. */
         ASKED,
-        /** The leader's answer has arrived, but has not been passed to the round yet. */
+        /** The leader's response has arrived, but has not been passed to the round yet. */
         ANSWERED,
         /** The read index has been applied here, but the staleness bound is not published yet. */
         APPLIED,
@@ -75,7 +75,7 @@ public final class ReadPauseInjector implements FaultInjectionDecorator {
 
     private int turn;
     private long turnSinceNanos = System.nanoTime();
-    private long nextLookNanos = System.nanoTime();
+    private long nextPollNanos = System.nanoTime();
     private long nextStopNanos = System.nanoTime();
 
     @Override
@@ -85,9 +85,10 @@ public final class ReadPauseInjector implements FaultInjectionDecorator {
         }
         return () -> {
             pass(Step.MARKED);
-            CompletableFuture<ReadPosition> answer = query.ask().whenComplete((index, failure) -> pass(Step.ANSWERED));
+            CompletableFuture<ReadPosition> response =
+                    query.ask().whenComplete((index, failure) -> pass(Step.ANSWERED));
             pass(Step.ASKED);
-            return answer;
+            return response;
         };
     }
 
@@ -167,8 +168,8 @@ public final class ReadPauseInjector implements FaultInjectionDecorator {
     }
 
     private synchronized boolean isItsTurn(Step step, long nowNanos) {
-        if (nowNanos - nextLookNanos >= 0) {
-            nextLookNanos = nowNanos + LOOK_NANOS;
+        if (nowNanos - nextPollNanos >= 0) {
+            nextPollNanos = nowNanos + POLL_NANOS;
             steps = wanted();
         }
         if (steps.isEmpty() || nowNanos - nextStopNanos < 0) {

@@ -19,7 +19,7 @@ public final class ClientPrograms {
     private final Path runFolder;
     private final List<ServerKind.Address> members;
     private final List<ProgramCopy> copies = new ArrayList<>();
-    private final WriteTrap answerTrap = new WriteTrap();
+    private final WriteTrap responseTrap = new WriteTrap();
     private final WriteTrap crashTrap = new WriteTrap();
     private ObjIntConsumer<CallMessage> listener = (message, copy) -> {};
     private boolean closed;
@@ -29,7 +29,7 @@ public final class ClientPrograms {
         this.members = members;
     }
 
-    /** Passes the requests and answers of the copies that start from now on to the listener, with the copy's number. */
+    /** Passes the requests and responses of the copies that start from now on to the listener, with the copy's number. */
     public synchronized void onMessage(ObjIntConsumer<CallMessage> listener) {
         this.listener = listener;
     }
@@ -66,9 +66,9 @@ public final class ClientPrograms {
         return copies.stream().filter(ProgramCopy::isRunning).toList();
     }
 
-    /** Returns the trap for the writes whose answers are lost. */
-    public WriteTrap answerTrap() {
-        return answerTrap;
+    /** Returns the trap for the writes whose responses are lost. */
+    public WriteTrap responseTrap() {
+        return responseTrap;
     }
 
     /** Returns the trap for the writes after which a copy is killed. */

@@ -179,6 +179,13 @@ public final class LoopbackCluster implements AutoCloseable {
         requireEnded(member, servers.get(member).kill(), "after SIGKILL");
     }
 
+    /** Pauses a member (SIGSTOP). Its connections stay open. */
+    public void freeze(int member) {
+        if (!servers.get(member).signal("STOP")) {
+            throw new Failure("member n" + (member + 1) + " can't be paused: check that it still runs");
+        }
+    }
+
     /** Stops a member cleanly (SIGTERM), and waits until its process has ended. */
     public void stop(int member) {
         requireEnded(member, servers.get(member).stop(STOP), STOP.toSeconds() + " s after SIGTERM");

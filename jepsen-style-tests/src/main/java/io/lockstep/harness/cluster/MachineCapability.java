@@ -139,10 +139,10 @@ public record MachineCapability(String name, boolean present, String detail) {
     private static ProblemList probeClocks(RunResources run) throws IOException {
         RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.RELAYS, ClusterFeature.CLOCKS)));
         ClockFaultInjector clocks = new ClockFaultInjector(run.path());
-        ProcessBuilder looks = new ProcessBuilder("sh", "-c", "while date; do sleep 0.05; done")
+        ProcessBuilder clockReader = new ProcessBuilder("sh", "-c", "while date; do sleep 0.05; done")
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        looks.environment().putAll(PreloadLibrary.environment(List.of(clocks.library()), HOSTS));
-        Process process = looks.start();
+        clockReader.environment().putAll(PreloadLibrary.environment(List.of(clocks.library()), HOSTS));
+        Process process = clockReader.start();
         try {
             return clocks.setWall(HOSTS, Duration.ofHours(1));
         } finally {

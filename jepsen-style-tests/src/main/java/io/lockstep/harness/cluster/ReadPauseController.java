@@ -43,7 +43,7 @@ final class ReadPauseController {
     private static final Pattern STOPPED = Pattern.compile("test stop at (\\w+)");
     private static final int MIN_STOP_MILLIS = 30;
     private static final int MAX_STOP_MILLIS = 1_500;
-    private static final long LOOK_MILLIS = 10;
+    private static final long POLL_MILLIS = 10;
     private static final long MORE_NANOS = 500_000_000;
     private static final long MAX_LONGER_NANOS = 20_000_000_000L;
     /** A wait that is longer than a member needs to notice that its file of stopping points is gone. */
@@ -118,7 +118,7 @@ final class ReadPauseController {
                     goOnNanos.remove(member);
                 }
             }
-            Wait.millis(LOOK_MILLIS);
+            Wait.millis(POLL_MILLIS);
         }
     }
 

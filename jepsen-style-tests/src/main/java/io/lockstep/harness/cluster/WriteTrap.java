@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops one copy of a program between a write and its answer.
+ * Stops one copy of a program between a write and its response.
  *
  * <p>Most programs repeat a round of several writes, and the next write at a random moment is nearly always the first
  * of a round. So the trap prefers a kind of write that it has not caught yet. It also passes over the keys of locks,
@@ -34,7 +34,7 @@ public final class WriteTrap {
 
     private @Nullable Hit hit;
 
-    /** The copy's link holds back all answers, from that of this write on. */
+    /** The copy's link holds back all responses, from that of this write on. */
     public record Hit(ProgramCopy copy, ExecutedWrite write, long nanos) {}
 
     /** Blocks until one of the copies has written. Returns empty if none does so in time. */
@@ -43,12 +43,12 @@ public final class WriteTrap {
     }
 
     private Optional<Hit> await(List<ProgramCopy> copies, boolean any) {
-        copies.forEach(copy -> copy.link().holdAnswersFrom(write -> catches(copy, write, any)));
+        copies.forEach(copy -> copy.link().holdResponsesFrom(write -> catches(copy, write, any)));
         Wait.until(
                 any ? FOR_ANY : FOR_NEW_KIND,
                 POLL_MILLIS,
                 () -> hasHit() || copies.stream().noneMatch(ProgramCopy::isRunning));
-        copies.forEach(copy -> copy.link().holdAnswersFrom(write -> false));
+        copies.forEach(copy -> copy.link().holdResponsesFrom(write -> false));
         return takeHit();
     }
 

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Follows the calls on one client connection, by gRPC or the JSON gateway, to find the answers to writes. It only
+ * Follows the calls on one client connection, by gRPC or the JSON gateway, to find the responses to writes. It only
  * listens, so what it can't decode still reaches the other side. Not thread safe.
  */
 final class CallDecoder {
@@ -28,7 +28,7 @@ final class CallDecoder {
     private static final int ONLY_STREAM = 0;
 
     private final Http2FrameSplitter requests = new Http2FrameSplitter(PREFACE_BYTES);
-    private final Http2FrameSplitter answers = new Http2FrameSplitter(0);
+    private final Http2FrameSplitter responses = new Http2FrameSplitter(0);
     private final DefaultHttp2HeadersDecoder hpack = new DefaultHttp2HeadersDecoder(false);
     private final NavigableMap<Integer, Call> calls = new TreeMap<>();
     private final Runnable onRead;
@@ -111,7 +111,7 @@ final class CallDecoder {
     List<ExecutedWrite> fromMember(byte[] bytes, int count) {
         List<ExecutedWrite> writes = new ArrayList<>();
         if (isHttp2()) {
-            for (Frame frame : answers.add(bytes, count)) {
+            for (Frame frame : responses.add(bytes, count)) {
                 Call call = frame.hasData() ? calls.remove(frame.stream()) : null;
                 if (call != null) {
                     ExecutedWrite.ofGrpc(call.path(), call.request(), ByteString.copyFrom(frame.content()))
@@ -120,10 +120,10 @@ final class CallDecoder {
             }
             return writes;
         }
-        String answer = ByteString.copyFrom(bytes, 0, count).toStringUtf8();
-        Call call = answer.contains("{\"header\"") ? calls.remove(ONLY_STREAM) : null;
+        String response = ByteString.copyFrom(bytes, 0, count).toStringUtf8();
+        Call call = response.contains("{\"header\"") ? calls.remove(ONLY_STREAM) : null;
         if (call != null) {
-            ExecutedWrite.ofJson(call.path(), call.request().toStringUtf8(), answer)
+            ExecutedWrite.ofJson(call.path(), call.request().toStringUtf8(), response)
                     .ifPresent(writes::add);
         }
         return writes;

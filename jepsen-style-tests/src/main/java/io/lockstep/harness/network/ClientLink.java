@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 /**
  * One client's own link to the members: a relay on the loopback for each of them. A cut holds back the bytes of both
  * directions, and they arrive when it ends. The link keeps the client's latest bytes, which show the leases that it uses.
- * It can also lose the answer to a write. Members are numbered from 1.
+ * It can also lose the response to a write. Members are numbered from 1.
  */
 public final class ClientLink implements AutoCloseable {
     public static final String HOST = "127.0.0.1";
@@ -45,7 +45,7 @@ public final class ClientLink implements AutoCloseable {
     private final Set<Connection> connections = new HashSet<>();
     private final CacheDetector caches = new CacheDetector();
     private Predicate<ExecutedWrite> startsHold = write -> false;
-    private boolean holdsAnswers;
+    private boolean holdsResponses;
     private long sentBytes;
     private long lastSentNanos;
     private int lastReadMember;
@@ -55,7 +55,7 @@ public final class ClientLink implements AutoCloseable {
         final int member;
         final CallDecoder calls;
         final MessageDecoder messages = new MessageDecoder(ClientLink.this::onMessage);
-        boolean hasHeldAnswer;
+        boolean hasHeldResponse;
 
         Connection(Socket socket, int member) {
             this.socket = socket;
@@ -77,7 +77,7 @@ public final class ClientLink implements AutoCloseable {
         this(members, firstMember, message -> {});
     }
 
-    /** @param listener receives the requests and answers as they pass, on the relays' threads, and must not block */
+    /** @param listener receives the requests and responses as they pass, on the relays' threads, and must not block */
     public ClientLink(List<InetSocketAddress> members, int firstMember, Consumer<CallMessage> listener)
             throws IOException {
         this.listener = listener;
@@ -106,7 +106,7 @@ public final class ClientLink implements AutoCloseable {
         connections.add(connection);
         return new TcpRelay.Gates(
                 gate((buffer, count) -> passRequest(connection, buffer, count)),
-                gate((buffer, count) -> passAnswer(connection, buffer, count)));
+                gate((buffer, count) -> passResponse(connection, buffer, count)));
     }
 
     /** Returns a gate that sees the bytes before it decides whether they wait. */
@@ -136,19 +136,19 @@ public final class ClientLink implements AutoCloseable {
     }
 
     private synchronized void onMessage(CallMessage message) {
-        if (message.answer() == null) {
+        if (message.response() == null) {
             caches.onRequest(message.request());
         }
         listener.accept(message);
     }
 
-    private synchronized void passAnswer(Connection connection, byte[] buffer, int count) {
+    private synchronized void passResponse(Connection connection, byte[] buffer, int count) {
         if (connection.calls.awaitsMemberList()) {
             advertiseRelays(buffer, count);
         }
-        holdsAnswers |= connection.calls.fromMember(buffer, count).stream().anyMatch(startsHold);
-        connection.hasHeldAnswer = holdsAnswers;
-        waitWhile(() -> cut || holdsAnswers);
+        holdsResponses |= connection.calls.fromMember(buffer, count).stream().anyMatch(startsHold);
+        connection.hasHeldResponse = holdsResponses;
+        waitWhile(() -> cut || holdsResponses);
         connection.messages.fromMember(buffer, count, !connection.socket.isClosed());
     }
 
@@ -157,14 +157,14 @@ public final class ClientLink implements AutoCloseable {
      * the length of the message.
      */
     private void advertiseRelays(byte[] buffer, int count) {
-        String answer = new String(buffer, 0, count, StandardCharsets.ISO_8859_1);
+        String response = new String(buffer, 0, count, StandardCharsets.ISO_8859_1);
         for (Map.Entry<String, Integer> relay : relayPorts.entrySet()) {
             int zeros = relay.getKey().length() - (HOST + ":" + relay.getValue()).length();
             if (zeros >= 0) {
-                answer = answer.replace(relay.getKey(), HOST + ":" + "0".repeat(zeros) + relay.getValue());
+                response = response.replace(relay.getKey(), HOST + ":" + "0".repeat(zeros) + relay.getValue());
             }
         }
-        System.arraycopy(answer.getBytes(StandardCharsets.ISO_8859_1), 0, buffer, 0, count);
+        System.arraycopy(response.getBytes(StandardCharsets.ISO_8859_1), 0, buffer, 0, count);
     }
 
     private synchronized void waitWhile(BooleanSupplier blocked) {
@@ -194,17 +194,17 @@ public final class ClientLink implements AutoCloseable {
     }
 
     /**
-     * Holds back the answer to the next write that matches, until {@link #dropHeldAnswers}. All later answers wait too,
+     * Holds back the response to the next write that matches, until {@link #dropHeldResponses}. All later responses wait too,
      * so that the client can't learn the outcome from another member.
      */
-    public synchronized void holdAnswersFrom(Predicate<ExecutedWrite> matches) {
+    public synchronized void holdResponsesFrom(Predicate<ExecutedWrite> matches) {
         startsHold = matches;
     }
 
-    /** Resets the connections on which an answer waits, and lets new answers pass. */
-    public synchronized void dropHeldAnswers() {
-        connections.stream().filter(each -> each.hasHeldAnswer).forEach(Connection::reset);
-        holdsAnswers = false;
+    /** Resets the connections on which a response waits, and lets new responses pass. */
+    public synchronized void dropHeldResponses() {
+        connections.stream().filter(each -> each.hasHeldResponse).forEach(Connection::reset);
+        holdsResponses = false;
         notifyAll();
     }
 
@@ -250,6 +250,6 @@ public final class ClientLink implements AutoCloseable {
     public void close() {
         relays.forEach(TcpRelay::close);
         setCut(false);
-        dropHeldAnswers();
+        dropHeldResponses();
     }
 }

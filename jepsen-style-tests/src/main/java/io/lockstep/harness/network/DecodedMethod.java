@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The message types of a method that works on keys or leases. Other methods, such as a log-in, are never decoded. */
-record DecodedMethod(Message request, Message answer) {
+record DecodedMethod(Message request, Message response) {
     /** Valid as any message. A transaction and a watch may have unknown fields only next to the last two. */
     private static final ByteString SAMPLE = ByteString.copyFromUtf8(
             "{\"header\":{\"revision\":1},\"key\":\"aw==\",\"compare\":[],\"create_request\":{}}");
@@ -52,7 +52,7 @@ record DecodedMethod(Message request, Message answer) {
      */
     static void warmUp() {
         for (DecodedMethod method : BY_NAME.values()) {
-            for (Message prototype : List.of(method.request, method.answer)) {
+            for (Message prototype : List.of(method.request, method.response)) {
                 GatewayJson.parse(SAMPLE, prototype, SAMPLE.size());
             }
         }

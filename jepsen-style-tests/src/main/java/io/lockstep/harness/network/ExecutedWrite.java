@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The first change of a key that a call has made, judged by its request and its answer.
+ * The first change of a key that a call has made, judged by its request and its response.
  *
  * @param key empty if the call was too large to decode
  * @param numbered whether the client may repeat the call until its deadline, without the program noticing
@@ -34,20 +34,20 @@ public record ExecutedWrite(String operation, String key, boolean numbered) {
     private static final Pattern JSON_KEY = Pattern.compile("\"key\"\\s*:\\s*\"([A-Za-z0-9+/=]+)\"");
     private static final Pattern JSON_TXN_WRITE = Pattern.compile("(?i)\"request_?(put|delete)");
 
-    static Optional<ExecutedWrite> ofGrpc(String path, ByteString framedRequest, ByteString framedAnswer) {
+    static Optional<ExecutedWrite> ofGrpc(String path, ByteString framedRequest, ByteString framedResponse) {
         ByteString request = framedRequest.substring(Math.min(GRPC_PREFIX_BYTES, framedRequest.size()));
-        ByteString answer = framedAnswer.substring(Math.min(GRPC_PREFIX_BYTES, framedAnswer.size()));
+        ByteString response = framedResponse.substring(Math.min(GRPC_PREFIX_BYTES, framedResponse.size()));
         try {
             return switch (path) {
                 case "/etcdserverpb.KV/Put" ->
                     of("put", PutRequest.parseFrom(request).getKey());
                 case "/etcdserverpb.KV/DeleteRange" ->
-                    ofDeletion(DeleteRangeRequest.parseFrom(request), DeleteRangeResponse.parseFrom(answer));
-                case "/etcdserverpb.KV/Txn" -> ofTxn(TxnRequest.parseFrom(request), TxnResponse.parseFrom(answer));
+                    ofDeletion(DeleteRangeRequest.parseFrom(request), DeleteRangeResponse.parseFrom(response));
+                case "/etcdserverpb.KV/Txn" -> ofTxn(TxnRequest.parseFrom(request), TxnResponse.parseFrom(response));
                 case "/lockstep.write.v1.Writes/Add" ->
                     of("add", AddRequest.parseFrom(request).getKey());
                 case "/lockstep.write.v1.Writes/Batch" ->
-                    ofBatch(BatchRequest.parseFrom(request), BatchResponse.parseFrom(answer));
+                    ofBatch(BatchRequest.parseFrom(request), BatchResponse.parseFrom(response));
                 default -> Optional.empty();
             };
         } catch (InvalidProtocolBufferException truncatedOrCompressed) {
@@ -94,21 +94,21 @@ public record ExecutedWrite(String operation, String key, boolean numbered) {
     }
 
     private static <Q, A> Optional<ExecutedWrite> first(
-            List<Q> requests, List<A> answers, BiFunction<Q, A, Optional<ExecutedWrite>> change) {
-        return IntStream.range(0, Math.min(requests.size(), answers.size()))
-                .mapToObj(at -> change.apply(requests.get(at), answers.get(at)))
+            List<Q> requests, List<A> responses, BiFunction<Q, A, Optional<ExecutedWrite>> change) {
+        return IntStream.range(0, Math.min(requests.size(), responses.size()))
+                .mapToObj(at -> change.apply(requests.get(at), responses.get(at)))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
 
-    static Optional<ExecutedWrite> ofJson(String path, String request, String answer) {
+    static Optional<ExecutedWrite> ofJson(String path, String request, String response) {
         String method = path.substring(path.lastIndexOf('/') + 1);
-        String deletion = answer.contains("\"deleted\"") ? "delete" : "";
+        String deletion = response.contains("\"deleted\"") ? "delete" : "";
         String operation = switch (method) {
             case "put", "add" -> method;
             case "batch" -> "write";
             case "deleterange" -> deletion;
-            case "txn" -> answer.contains("\"response_put\"") ? "put" : deletion;
+            case "txn" -> response.contains("\"response_put\"") ? "put" : deletion;
             default -> "";
         };
         return operation.isEmpty()

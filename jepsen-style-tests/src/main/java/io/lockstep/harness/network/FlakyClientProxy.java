@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * partitioned: then all bytes wait, and its requests arrive late. Thread safe.
  */
 public final class FlakyClientProxy implements AutoCloseable {
-    private static final int ONE_IN_SO_MANY_ANSWERS_IS_LOST = 200;
+    private static final int ONE_IN_SO_MANY_RESPONSES_IS_LOST = 200;
     private static final int POLL_MILLIS = 10;
 
     private final List<TcpRelay> relays = new ArrayList<>();
@@ -69,7 +69,7 @@ public final class FlakyClientProxy implements AutoCloseable {
     }
 
     private Optional<TcpRelay.Gates> gates(Socket client) {
-        return Optional.of(new TcpRelay.Gates(bytes -> awaitEndOfCut(), bytes -> passAnswer(client)));
+        return Optional.of(new TcpRelay.Gates(bytes -> awaitEndOfCut(), bytes -> passResponse(client)));
     }
 
     private void awaitEndOfCut() throws InterruptedException {
@@ -78,9 +78,9 @@ public final class FlakyClientProxy implements AutoCloseable {
         }
     }
 
-    private void passAnswer(Socket client) throws InterruptedException {
+    private void passResponse(Socket client) throws InterruptedException {
         awaitEndOfCut();
-        if (!healed && ThreadLocalRandom.current().nextInt(ONE_IN_SO_MANY_ANSWERS_IS_LOST) == 0) {
+        if (!healed && ThreadLocalRandom.current().nextInt(ONE_IN_SO_MANY_RESPONSES_IS_LOST) == 0) {
             try {
                 client.close();
                 breaks.incrementAndGet();

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Decodes the requests and answers on one client connection, by gRPC or the JSON gateway. Unlike {@link CallDecoder},
+ * Decodes the requests and responses on one client connection, by gRPC or the JSON gateway. Unlike {@link CallDecoder},
  * it sees bytes after a fault has released them, and so knows what has reached the other side. Not thread safe.
  */
 final class MessageDecoder {
@@ -39,9 +39,9 @@ final class MessageDecoder {
 
     private final Consumer<CallMessage> listener;
     private final Http2FrameSplitter requestFrames = new Http2FrameSplitter(PREFACE_BYTES);
-    private final Http2FrameSplitter answerFrames = new Http2FrameSplitter(0);
+    private final Http2FrameSplitter responseFrames = new Http2FrameSplitter(0);
     private final Http1Splitter jsonRequests = new Http1Splitter(this::requestHead, this::jsonRequest);
-    private final Http1Splitter jsonAnswers = new Http1Splitter(this::answerHead, this::jsonAnswer);
+    private final Http1Splitter jsonResponses = new Http1Splitter(this::responseHead, this::jsonResponse);
     private final DefaultHttp2HeadersDecoder hpack = new DefaultHttp2HeadersDecoder(false);
     private final NavigableMap<Integer, Call> calls = new TreeMap<>();
     private ByteString firstBytes = ByteString.EMPTY;
@@ -52,7 +52,7 @@ final class MessageDecoder {
     private final class Call {
         final DecodedMethod method;
         final GrpcMessageSplitter requests = new GrpcMessageSplitter();
-        final GrpcMessageSplitter answers = new GrpcMessageSplitter();
+        final GrpcMessageSplitter responses = new GrpcMessageSplitter();
         final Deque<WatchCreateRequest> unconfirmedWatches = new ArrayDeque<>();
         final Map<Long, WatchCreateRequest> watches = new HashMap<>();
         Message request;
@@ -76,22 +76,22 @@ final class MessageDecoder {
         }
 
         void answer(ByteString bytes) {
-            Message answer = parse(bytes, method.answer());
-            Message asked = answer instanceof WatchResponse watch ? creationOf(watch) : request;
-            listener.accept(new CallMessage(sentNanos, asked, answer, connected && !cancelled));
+            Message response = parse(bytes, method.response());
+            Message asked = response instanceof WatchResponse watch ? creationOf(watch) : request;
+            listener.accept(new CallMessage(sentNanos, asked, response, connected && !cancelled));
         }
 
         /** A member confirms the watches of a stream in the order of their requests. */
-        private WatchCreateRequest creationOf(WatchResponse answer) {
-            if (answer.getCreated() && !unconfirmedWatches.isEmpty()) {
+        private WatchCreateRequest creationOf(WatchResponse response) {
+            if (response.getCreated() && !unconfirmedWatches.isEmpty()) {
                 WatchCreateRequest confirmed = unconfirmedWatches.remove();
                 if (watches.size() < MAX_CALLS) {
-                    watches.put(answer.getWatchId(), confirmed);
+                    watches.put(response.getWatchId(), confirmed);
                 }
             }
             WatchCreateRequest creation =
-                    answer.getCanceled() ? watches.remove(answer.getWatchId()) : watches.get(answer.getWatchId());
-            return creation == null || !answer.hasHeader() ? WatchCreateRequest.getDefaultInstance() : creation;
+                    response.getCanceled() ? watches.remove(response.getWatchId()) : watches.get(response.getWatchId());
+            return creation == null || !response.hasHeader() ? WatchCreateRequest.getDefaultInstance() : creation;
         }
     }
 
@@ -113,9 +113,9 @@ final class MessageDecoder {
     void fromMember(byte[] bytes, int count, boolean connected) {
         this.connected = connected;
         if (isHttp2()) {
-            answerFrames.add(bytes, count).forEach(this::fromMember);
+            responseFrames.add(bytes, count).forEach(this::fromMember);
         } else {
-            jsonAnswers.add(bytes, count);
+            jsonResponses.add(bytes, count);
         }
     }
 
@@ -154,7 +154,7 @@ final class MessageDecoder {
     private void fromMember(Frame frame) {
         Call call = calls.get(frame.stream());
         if (call != null && frame.hasData()) {
-            call.answers.add(frame).forEach(call::answer);
+            call.responses.add(frame).forEach(call::answer);
         } else if (frame.hasTrailers() || frame.resetsStream()) {
             calls.remove(frame.stream());
         }
@@ -173,7 +173,7 @@ final class MessageDecoder {
         begin(ONLY_STREAM, words.length > 1 ? words[1] : "");
     }
 
-    private void answerHead(String head) {
+    private void responseHead(String head) {
         statusIsOk = head.startsWith(" 200", "HTTP/1.1".length());
     }
 
@@ -184,7 +184,7 @@ final class MessageDecoder {
         }
     }
 
-    private void jsonAnswer(ByteString object) {
+    private void jsonResponse(ByteString object) {
         Call call = calls.get(ONLY_STREAM);
         if (call != null && statusIsOk && !object.startsWith(STREAMED_ERROR)) {
             call.answer(object.startsWith(STREAMED) ? object.substring(STREAMED.size()) : object);

@@ -34,7 +34,7 @@ public final class NamespaceNetwork implements PartitionableNetwork {
     @Override
     public void up() {
         String bridge = run.namespace("sw");
-        Shell.run("ip", "netns", "add", bridge);
+        run.createSwitch();
         Shell.run("ip", "-n", bridge, "link", "add", "br0", "type", "bridge");
         Shell.run("ip", "-n", bridge, "link", "set", "br0", "up");
         for (int node = 1; node <= nodes; node++) {

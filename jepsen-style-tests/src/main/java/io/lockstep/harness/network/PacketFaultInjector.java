@@ -176,26 +176,27 @@ public final class PacketFaultInjector {
     private void sendCommands(int node, List<String> commands) throws IOException {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             channel.connect(UnixDomainSocketAddress.of(socket(node)));
-            ByteBuffer answer = ByteBuffer.allocate(4_096);
+            ByteBuffer response = ByteBuffer.allocate(4_096);
             for (String command : commands) {
-                awaitPrompt(channel, answer);
+                awaitPrompt(channel, response);
                 channel.write(StandardCharsets.US_ASCII.encode(command + "\n"));
             }
-            String last = awaitPrompt(channel, answer);
+            String last = awaitPrompt(channel, response);
             if (!last.contains("Success")) {
                 throw new IOException("wirefilter refuses " + commands + ": " + last.strip());
             }
         }
     }
 
-    private static String awaitPrompt(SocketChannel channel, ByteBuffer answer) throws IOException {
-        answer.clear();
+    private static String awaitPrompt(SocketChannel channel, ByteBuffer response) throws IOException {
+        response.clear();
         while (true) {
-            if (channel.read(answer) < 0) {
+            if (channel.read(response) < 0) {
                 throw new IOException("wirefilter has ended");
             }
-            String text =
-                    StandardCharsets.US_ASCII.decode(answer.duplicate().flip()).toString();
+            String text = StandardCharsets.US_ASCII
+                    .decode(response.duplicate().flip())
+                    .toString();
             if (text.endsWith("$ ")) {
                 return text;
             }

@@ -104,7 +104,7 @@ public final class SlowLinkInjector {
     /** Pings across a link. Reports a problem if it is cut, or faster than this shape allows. */
     public ProblemList verify(int from, int to, Shape shape) {
         String host = run.inside("n" + from);
-        // A full link drops packets, so ping repeats until it has one answer.
+        // A full link drops packets, so ping repeats until it has one response.
         Matcher fastest = FASTEST_PING.matcher(
                 Shell.attempt("nsenter", host, "ping", "-nc1", "-i0.2", "-w10", "-s" + PING_BYTES, run.address(to))
                         .output());

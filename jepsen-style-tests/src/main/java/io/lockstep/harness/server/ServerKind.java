@@ -14,7 +14,7 @@ public interface ServerKind {
 
     String name();
 
-    /** Returns whether the server offers reads with bounded staleness, and reports the staleness of its answers. */
+    /** Returns whether the server offers reads with bounded staleness, and reports the staleness of its responses. */
     default boolean provesStaleness() {
         return false;
     }

@@ -88,11 +88,11 @@ public final class LinearizabilitySearch<S, C> {
             List<Entry> entries = new ArrayList<>(2 * calls.size());
             for (int id = 0; id < calls.size(); id++) {
                 Entry call = new Entry(id, false, calls.get(id).invokedNanos());
-                Entry answer = new Entry(id, true, calls.get(id).returnedNanos());
-                call.match = answer;
-                answer.match = call;
+                Entry response = new Entry(id, true, calls.get(id).returnedNanos());
+                call.match = response;
+                response.match = call;
                 entries.add(call);
-                entries.add(answer);
+                entries.add(response);
             }
             // At equal times, sort calls before returns, so that such operations count as concurrent.
             entries.sort((a, b) -> a.atNanos != b.atNanos

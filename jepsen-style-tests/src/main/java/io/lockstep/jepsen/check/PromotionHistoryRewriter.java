@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.check;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.history.Promotion;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -61,7 +61,7 @@ public final class PromotionHistoryRewriter {
     }
 
     /**
-     * Returns the renumbered history. It omits the answers that an old primary gave while the other site was already
+     * Returns the renumbered history. It omits the responses that an old primary gave while the other site was already
      * leading, and those with a revision that a promotion skipped.
      */
     public List<Operation> surviving(List<Operation> history) {
@@ -81,15 +81,15 @@ public final class PromotionHistoryRewriter {
     }
 
     private Operation renumbered(Operation operation) {
-        Answer answer = operation.answer();
-        Answer renumbered = answer == null
+        Response response = operation.response();
+        Response renumbered = response == null
                 ? null
-                : new Answer(
-                        renumbered(answer.revision()),
-                        answer.succeeded(),
-                        answer.versions().stream().map(this::renumbered).toList(),
-                        answer.stalenessMillis(),
-                        answer.acknowledged());
+                : new Response(
+                        renumbered(response.revision()),
+                        response.succeeded(),
+                        response.versions().stream().map(this::renumbered).toList(),
+                        response.stalenessMillis(),
+                        response.acknowledged());
         return new Operation(
                 operation.index(),
                 operation.process(),

@@ -78,8 +78,8 @@ public final class PromotionLossChecker {
     }
 
     /**
-     * Checks an answer whose revision lies in the range that a promotion skipped. Only the old primary may have given
-     * such an answer.
+     * Checks a response whose revision lies in the range that a promotion skipped. Only the old primary may have given
+     * such a response.
      */
     private void judge(Operation operation, Promotion promotion, Map<Long, List<Lost>> byRevision) {
         if (!promotion.isOfOldPrimary(operation)) {

@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.check;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -124,8 +124,8 @@ public final class RegisterChecker {
         return null;
     }
 
-    private static @Nullable String valueOf(Answer answer) {
-        List<KeyVersion> versions = answer.versions();
+    private static @Nullable String valueOf(Response response) {
+        List<KeyVersion> versions = response.versions();
         return versions.isEmpty() ? null : versions.get(0).value();
     }
 }

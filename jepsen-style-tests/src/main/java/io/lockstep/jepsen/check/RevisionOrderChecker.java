@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.check;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,10 +19,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks linearizability without a search, by verifying that the revisions in the answers give a legal order of all
+ * Checks linearizability without a search, by verifying that the revisions in the responses give a legal order of all
  * operations.
  *
- * <p>Every answer has a revision. Let L be the log of all changes by revision. Suppose that L obeys the store's rules,
+ * <p>Every response has a revision. Let L be the log of all changes by revision. Suppose that L obeys the store's rules,
  * that each write acknowledged at revision r is exactly what L has at r, that each linearizable read at r shows the
  * state of L at r, and that no operation has a lower revision than one that was answered before it began. Then sorting
  * the operations by revision, writes before reads, gives a legal order. No search is needed, so millions of operations
@@ -192,18 +192,18 @@ public final class RevisionOrderChecker {
         return action.consistency() != Consistency.LINEARIZABLE;
     }
 
-    /** Checks that an answer shows the state at this revision. A delete that found no key must return no keys. */
+    /** Checks that a response shows the state at this revision. A delete that found no key must return no keys. */
     private void checkState(Operation operation, long revision) {
-        Answer answer = operation.known();
-        List<KeyVersion> expected = expectedAnswer(operation.action(), revision);
-        if (!expected.equals(answer.versions())) {
+        Response response = operation.known();
+        List<KeyVersion> expected = expectedResponse(operation.action(), revision);
+        if (!expected.equals(response.versions())) {
             violations.violation(
-                    "at revision %d the answer differs, expected %s, got %s: %s",
-                    revision, brief(expected), brief(answer.versions()), text(operation));
+                    "at revision %d the response differs, expected %s, got %s: %s",
+                    revision, brief(expected), brief(response.versions()), text(operation));
         }
     }
 
-    private List<KeyVersion> expectedAnswer(Action action, long revision) {
+    private List<KeyVersion> expectedResponse(Action action, long revision) {
         if (action instanceof Action.Scan scan) {
             return log.scanAt(scan.key(), revision);
         }

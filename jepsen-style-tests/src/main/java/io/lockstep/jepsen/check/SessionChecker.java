@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.check;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -97,8 +97,8 @@ public final class SessionChecker {
             afterOwnWrite += seen.written.remove(read.key()) == null ? 0 : 1;
             elsewhere += before == null || before.node() == operation.node() ? 0 : 1;
         }
-        Answer answer = operation.known();
-        if (before != null && answer.revision() < seen.revision) {
+        Response response = operation.known();
+        if (before != null && response.revision() < seen.revision) {
             violations.violation(
                     "%s: %s after %s",
                     before.action().mutates() ? "does not see its own write" : "sees less than before",

@@ -1,16 +1,16 @@
 package io.lockstep.jepsen.check;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.DoubleStream;
 
 /**
- * Checks the staleness that servers report. An answer that claims to be at most B stale must include every write that
+ * Checks the staleness that servers report. A response that claims to be at most B stale must include every write that
  * was acknowledged at least B before the request was sent. See {@link TrueStaleness}.
  */
 public final class StalenessChecker {
@@ -26,7 +26,7 @@ public final class StalenessChecker {
     private int understated;
     private int unproven;
 
-    /** The staleness of one answer: the bound that the server reported, and the value that the clients measured. */
+    /** The staleness of one response: the bound that the server reported, and the value that the clients measured. */
     public record Age(long invokedNanos, long provenMillis, double trueMillis) {}
 
     private StalenessChecker(List<Operation> history, long originNanos, boolean clockBeyond) {
@@ -45,11 +45,11 @@ public final class StalenessChecker {
                 NAME,
                 clockBeyond
                         ? "BOUNDS NOT JUDGED, as a clock was wrong by more than --max-clock-drift: "
-                                + checker.understated + " answers were staler than they said"
+                                + checker.understated + " responses were staler than they said"
                         : checker.summary());
     }
 
-    /** Returns the staleness of each answer to a stale read that came with a bound. */
+    /** Returns the staleness of each response to a stale read that came with a bound. */
     public static List<Age> ages(List<Operation> history) {
         return judged(history, 0, false).ages;
     }
@@ -64,37 +64,37 @@ public final class StalenessChecker {
     }
 
     private void judge(Operation read) {
-        Answer answer = read.known();
+        Response response = read.known();
         Consistency consistency = read.action().consistency();
         boolean mayBeStale = consistency != Consistency.LINEARIZABLE;
-        if (read.action() instanceof Action.ReadSince since && answer.revision() < since.minRevision()) {
+        if (read.action() instanceof Action.ReadSince since && response.revision() < since.minRevision()) {
             violations.violation("not the revision that was asked for: %s", read.describe(originNanos));
         }
-        if (answer.stalenessMillis() == Answer.UNPROVEN) {
+        if (response.stalenessMillis() == Response.UNPROVEN) {
             unproven += mayBeStale ? 1 : 0;
             if (consistency.isBounded()) {
                 violations.violation("a bounded read came without a bound: %s", read.describe(originNanos));
             }
             return;
         }
-        long trueNanos = staleness.nanos(answer.revision(), read.invokedNanos());
+        long trueNanos = staleness.nanos(response.revision(), read.invokedNanos());
         judged++;
         if (mayBeStale) {
-            ages.add(new Age(read.invokedNanos(), answer.stalenessMillis(), trueNanos / NANOS_PER_MILLI));
+            ages.add(new Age(read.invokedNanos(), response.stalenessMillis(), trueNanos / NANOS_PER_MILLI));
         }
-        if (consistency.isBounded() && answer.stalenessMillis() > Consistency.BOUND_MILLIS) {
+        if (consistency.isBounded() && response.stalenessMillis() > Consistency.BOUND_MILLIS) {
             violations.violation(
                     "at most %d ms were asked for, %d ms given: %s",
-                    Consistency.BOUND_MILLIS, answer.stalenessMillis(), read.describe(originNanos));
+                    Consistency.BOUND_MILLIS, response.stalenessMillis(), read.describe(originNanos));
         }
-        if (trueNanos > answer.stalenessMillis() * NANOS_PER_MILLI) {
+        if (trueNanos > response.stalenessMillis() * NANOS_PER_MILLI) {
             understated++;
             if (!clockBeyond) {
                 violations.violation(
                         "said to be at most %d ms stale, and is %.3f ms: revision %d was acknowledged before that: %s",
-                        answer.stalenessMillis(),
+                        response.stalenessMillis(),
                         trueNanos / NANOS_PER_MILLI,
-                        staleness.missingFrom(answer.revision()),
+                        staleness.missingFrom(response.revision()),
                         read.describe(originNanos));
             }
         }

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Measures how stale an answer really was: the age, when the request was sent, of the oldest acknowledged write that
- * the answer lacks. An answer includes all revisions up to its own.
+ * Measures how stale a response really was: the age, when the request was sent, of the oldest acknowledged write that
+ * the response lacks. A response includes all revisions up to its own.
  *
  * <p>All times come from the clients' clock, which is read after an acknowledgement arrives and before a request is
  * sent. So the real staleness may be larger by the network delay, but never smaller.
@@ -41,14 +41,14 @@ public final class TrueStaleness {
     }
 
     /**
-     * Returns the staleness of an answer with this revision; 0 if it has every write acknowledged before the request.
+     * Returns the staleness of a response with this revision; 0 if it has every write acknowledged before the request.
      */
     public long nanos(long revision, long sentNanos) {
         Map.Entry<Long, Long> missing = acknowledgedNanos.higherEntry(revision);
         return missing == null ? 0 : Math.max(0, sentNanos - missing.getValue());
     }
 
-    /** Returns the oldest acknowledged revision that an answer with this revision lacks, or 0 if it lacks none. */
+    /** Returns the oldest acknowledged revision that a response with this revision lacks, or 0 if it lacks none. */
     long missingFrom(long revision) {
         Long missing = acknowledgedNanos.higherKey(revision);
         return missing == null ? 0 : missing;

@@ -16,14 +16,14 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
+import io.lockstep.jepsen.history.Response;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Translates actions into requests of the KV API, and the responses into answers. */
+/** Translates actions into requests of the KV API, and the responses into responses. */
 final class ActionTranslator {
     /** The calls of the KV API. Each method blocks. */
     interface Api {
@@ -41,7 +41,7 @@ final class ActionTranslator {
     private ActionTranslator() {}
 
     /** Performs any action through the API. Exceptions of the call are passed on. */
-    static Answer perform(Api api, Action action) {
+    static Response perform(Api api, Action action) {
         if (action instanceof Action.Read read) {
             return range(api, withConsistency(key(read.key()), read.consistency()));
         }
@@ -62,15 +62,15 @@ final class ActionTranslator {
             return write(api, write);
         }
         if (action instanceof Action.Delete delete) {
-            DeleteRangeResponse answer = api.delete(
+            DeleteRangeResponse response = api.delete(
                     DeleteRangeRequest.newBuilder().setKey(bytes(delete.key())).build());
-            return new Answer(answer.getHeader().getRevision(), answer.getDeleted() > 0, List.of());
+            return new Response(response.getHeader().getRevision(), response.getDeleted() > 0, List.of());
         }
         if (action instanceof Action.Compact compact) {
             CompactionRequest request = CompactionRequest.newBuilder()
                     .setRevision(compact.revision())
                     .build();
-            return new Answer(api.compact(request).getHeader().getRevision(), true, List.of());
+            return new Response(api.compact(request).getHeader().getRevision(), true, List.of());
         }
         if (action instanceof Action.Transact transact) {
             return transact(api, transact, transact.keys());
@@ -88,18 +88,18 @@ final class ActionTranslator {
         };
     }
 
-    private static Answer write(Api api, Action.Write write) {
+    private static Response write(Api api, Action.Write write) {
         PutRequest request = putOf(write.key(), write.value()).toBuilder()
                 .setAck(wire(write.ack()))
                 .build();
         ResponseHeader header = api.put(request).getHeader();
         boolean committed = !header.hasRevisionKnown() || header.getRevisionKnown();
-        return new Answer(
+        return new Response(
                 header.getRevision(),
                 true,
                 List.of(),
-                Answer.UNPROVEN,
-                new Answer.Acknowledged(committed, header.getAckMissingList()));
+                Response.UNPROVEN,
+                new Response.Acknowledged(committed, header.getAckMissingList()));
     }
 
     /** A quorum write leaves the field unset, so that etcd understands the request too. */
@@ -111,34 +111,34 @@ final class ActionTranslator {
         };
     }
 
-    static Answer range(Api api, RangeRequest.Builder request) {
-        return answer(api.range(request.build()));
+    static Response range(Api api, RangeRequest.Builder request) {
+        return response(api.range(request.build()));
     }
 
-    static Answer answer(RangeResponse answer) {
-        ResponseHeader header = answer.getHeader();
-        return new Answer(
+    static Response response(RangeResponse response) {
+        ResponseHeader header = response.getHeader();
+        return new Response(
                 header.getRevision(),
                 true,
-                versions(answer),
-                header.hasStalenessMillis() ? header.getStalenessMillis() : Answer.UNPROVEN);
+                versions(response),
+                header.hasStalenessMillis() ? header.getStalenessMillis() : Response.UNPROVEN);
     }
 
     /** Runs a transaction that does the action's puts if its conditions hold, and otherwise reads the keys. */
-    private static Answer transact(Api api, Action action, Collection<String> keys) {
+    private static Response transact(Api api, Action action, Collection<String> keys) {
         TxnRequest.Builder request = TxnRequest.newBuilder();
         action.conditions().forEach((key, value) -> request.addCompare(holds(key, value)));
         action.puts()
                 .forEach((key, value) ->
                         request.addSuccess(RequestOp.newBuilder().setRequestPut(putOf(key, value))));
         keys.forEach(key -> request.addFailure(RequestOp.newBuilder().setRequestRange(key(key))));
-        TxnResponse answer = api.txn(request.build());
-        List<KeyVersion> found = answer.getSucceeded()
+        TxnResponse response = api.txn(request.build());
+        List<KeyVersion> found = response.getSucceeded()
                 ? List.of()
-                : answer.getResponsesList().stream()
+                : response.getResponsesList().stream()
                         .flatMap(read -> versions(read.getResponseRange()).stream())
                         .toList();
-        return new Answer(answer.getHeader().getRevision(), answer.getSucceeded(), found);
+        return new Response(response.getHeader().getRevision(), response.getSucceeded(), found);
     }
 
     private static Compare holds(String key, Optional<String> value) {
@@ -168,7 +168,7 @@ final class ActionTranslator {
         return bytes(prefix.substring(0, last) + (char) (prefix.charAt(last) + 1));
     }
 
-    static List<KeyVersion> versions(RangeResponse answer) {
-        return answer.getKvsList().stream().map(KeyVersion::of).toList();
+    static List<KeyVersion> versions(RangeResponse response) {
+        return response.getKvsList().stream().map(KeyVersion::of).toList();
     }
 }

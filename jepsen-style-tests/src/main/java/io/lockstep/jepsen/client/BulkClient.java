@@ -22,7 +22,7 @@ import java.util.function.IntConsumer;
  */
 public final class BulkClient implements AutoCloseable {
     private static final int PAGE_KEYS = 2_000;
-    private static final int MAX_ANSWER_BYTES = 256 << 20;
+    private static final int MAX_RESPONSE_BYTES = 256 << 20;
     private static final long PUT_DEADLINE_SECONDS = 10;
     private static final long PAGE_DEADLINE_SECONDS = 30;
 
@@ -33,7 +33,7 @@ public final class BulkClient implements AutoCloseable {
         this.channel = NettyChannelBuilder.forAddress(host, port)
                 .usePlaintext()
                 .disableRetry()
-                .maxInboundMessageSize(MAX_ANSWER_BYTES)
+                .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .build();
         this.valueBytes = valueBytes;
     }
@@ -65,7 +65,7 @@ public final class BulkClient implements AutoCloseable {
                 .withDeadlineAfter(PUT_DEADLINE_SECONDS, TimeUnit.SECONDS)
                 .put(request, new StreamObserver<>() {
                     @Override
-                    public void onNext(PutResponse answer) {
+                    public void onNext(PutResponse response) {
                         acknowledged.accept(number);
                     }
 

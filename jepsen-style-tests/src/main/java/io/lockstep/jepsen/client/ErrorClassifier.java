@@ -22,7 +22,7 @@ final class ErrorClassifier {
 
     static Outcome outcomeOf(Action action, Status status) {
         if (!action.mutates()) {
-            return Outcome.FAIL; // a read without an answer has no effect
+            return Outcome.FAIL; // a read without a response has no effect
         }
         return switch (status.getCode()) {
             case INVALID_ARGUMENT,

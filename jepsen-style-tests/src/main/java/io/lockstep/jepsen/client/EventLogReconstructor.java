@@ -2,8 +2,8 @@ package io.lockstep.jepsen.client;
 
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.EventLog.Change;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.KeyVersion;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class EventLogReconstructor {
     }
 
     private EventLog read() {
-        Answer newest = node.everythingAt(0);
+        Response newest = node.everythingAt(0);
         long last = newest.revision();
         // Each key's walk is a chain of reads, so the walks of different keys run in parallel.
         Parallel.each(newest.versions(), version -> walkBack(version).forEach(this::add));

@@ -4,7 +4,6 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
-import io.etcd.jetcd.Response;
 import io.etcd.jetcd.kv.DeleteResponse;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.PutResponse;
@@ -23,9 +22,9 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
+import io.lockstep.jepsen.history.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
@@ -84,7 +83,7 @@ public final class JetcdAdapter implements ClientAdapter {
     }
 
     @Override
-    public Answer perform(Action action, long deadlineMillis) throws CallException {
+    public Response perform(Action action, long deadlineMillis) throws CallException {
         header = keepsToken ? token.toHeader() : "";
         if (action instanceof Action.Write write) {
             PutResponse done = await(action, kv.put(bytes(write.key()), bytes(write.value())), deadlineMillis);
@@ -123,7 +122,7 @@ public final class JetcdAdapter implements ClientAdapter {
     }
 
     /** Runs a transaction that does the action's puts if its conditions hold, and otherwise reads the keys. */
-    private Answer transact(Action action, Collection<String> keys, long deadlineMillis) throws CallException {
+    private Response transact(Action action, Collection<String> keys, long deadlineMillis) throws CallException {
         Cmp[] conditions = action.conditions().entrySet().stream()
                 .map(expected -> new Cmp(
                         bytes(expected.getKey()),
@@ -151,10 +150,10 @@ public final class JetcdAdapter implements ClientAdapter {
         return found.getKvs().stream().map(JetcdAdapter::version).toList();
     }
 
-    private Answer noted(Response response, boolean succeeded, List<KeyVersion> versions) {
-        Response.Header said = response.getHeader();
+    private Response noted(io.etcd.jetcd.Response response, boolean succeeded, List<KeyVersion> versions) {
+        io.etcd.jetcd.Response.Header said = response.getHeader();
         token.note(said.getClusterId(), said.getRevision());
-        return new Answer(said.getRevision(), succeeded, versions);
+        return new Response(said.getRevision(), succeeded, versions);
     }
 
     private static <A> A await(Action action, CompletableFuture<A> call, long deadlineMillis) throws CallException {

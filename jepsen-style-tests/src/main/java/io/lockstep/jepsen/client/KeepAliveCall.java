@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class KeepAliveCall {
     private KeepAliveCall() {}
 
-    /** Blocks for the answer. Returns the TTL in seconds, 0 if the lease has ended, or empty if the call failed. */
+    /** Blocks for the response. Returns the TTL in seconds, 0 if the lease has ended, or empty if the call failed. */
     public static Optional<Long> send(Channel member, long lease, long timeoutMillis) {
         CompletableFuture<Long> ttl = new CompletableFuture<>();
         Context.CancellableContext call = Context.current().withCancellation();
         call.run(() -> LeaseGrpc.newStub(member)
-                .leaseKeepAlive(new FirstAnswer(ttl))
+                .leaseKeepAlive(new FirstResponse(ttl))
                 .onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build()));
         try {
             return Optional.of(ttl.get(timeoutMillis, TimeUnit.MILLISECONDS));
@@ -36,10 +36,10 @@ public final class KeepAliveCall {
         }
     }
 
-    private record FirstAnswer(CompletableFuture<Long> ttl) implements StreamObserver<LeaseKeepAliveResponse> {
+    private record FirstResponse(CompletableFuture<Long> ttl) implements StreamObserver<LeaseKeepAliveResponse> {
         @Override
-        public void onNext(LeaseKeepAliveResponse answer) {
-            ttl.complete(answer.getTTL());
+        public void onNext(LeaseKeepAliveResponse response) {
+            ttl.complete(response.getTTL());
         }
 
         @Override

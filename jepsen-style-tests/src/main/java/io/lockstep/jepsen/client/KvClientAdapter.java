@@ -20,9 +20,9 @@ import io.lockstep.client.Served;
 import io.lockstep.client.Session;
 import io.lockstep.client.UnknownOutcome;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -33,7 +33,7 @@ public final class KvClientAdapter implements ClientAdapter {
     private final Performer performer;
 
     private interface Performer {
-        Answer perform(Action action);
+        Response perform(Action action);
     }
 
     /** Creates an adapter without a session. */
@@ -59,7 +59,7 @@ public final class KvClientAdapter implements ClientAdapter {
     }
 
     @Override
-    public Answer perform(Action action, long deadlineMillis) throws CallException {
+    public Response perform(Action action, long deadlineMillis) throws CallException {
         try {
             return performer.perform(action);
         } catch (CompletionException e) {
@@ -103,18 +103,18 @@ public final class KvClientAdapter implements ClientAdapter {
     }
 
     private record InSession(KvClient client, Session session, SessionToken token, boolean keepsToken) {
-        Answer write(Action.Write write) {
+        Response write(Action.Write write) {
             Acked done = session.keys().async().put(write.key(), write.value()).join();
             long revision = done.revision().orElseThrow();
             token.note(session.token().clusterId(), revision);
-            return new Answer(revision, true, List.of());
+            return new Response(revision, true, List.of());
         }
 
-        Answer read(Action read) {
+        Response read(Action read) {
             return keepsToken ? readWithToken(read.key()) : readStale(read.key());
         }
 
-        private Answer readWithToken(String key) {
+        private Response readWithToken(String key) {
             Session.Token seen = token.toKvClient();
             if (seen.revision() > 0) {
                 session.follow(seen);
@@ -126,19 +126,19 @@ public final class KvClientAdapter implements ClientAdapter {
                     .map(each -> new KeyVersion(
                             each.key(), each.value(), each.createRevision(), each.modRevision(), each.version()))
                     .toList();
-            return new Answer(
+            return new Response(
                     served.revision(),
                     true,
                     versions,
-                    served.staleness().map(Duration::toMillis).orElse(Answer.UNPROVEN));
+                    served.staleness().map(Duration::toMillis).orElse(Response.UNPROVEN));
         }
 
-        private Answer readStale(String key) {
+        private Response readStale(String key) {
             RangeRequest stale = RangeRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8(key))
                     .setSerializable(true)
                     .build();
-            return ActionTranslator.answer(client.raw().range(stale).join());
+            return ActionTranslator.response(client.raw().range(stale).join());
         }
     }
 

@@ -19,8 +19,8 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.KeyVersion;
+import io.lockstep.jepsen.history.Response;
 import io.lockstep.proto.share.SharesGrpc;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 public final class NodeClient implements ClientAdapter {
     public static final long DEFAULT_DEADLINE_MILLIS = 1_500;
     private static final long HASH_DEADLINE_MILLIS = 10_000;
-    private static final int MAX_ANSWER_BYTES = 64 << 20;
+    private static final int MAX_RESPONSE_BYTES = 64 << 20;
     /** How many revisions {@link #lastDeletion} searches. */
     private static final int DELETION_WITHIN = 30;
 
@@ -44,7 +44,7 @@ public final class NodeClient implements ClientAdapter {
         this.channel = NettyChannelBuilder.forAddress(host, port)
                 .usePlaintext()
                 .disableRetry()
-                .maxInboundMessageSize(MAX_ANSWER_BYTES)
+                .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .build();
         this.kv = KVGrpc.newBlockingStub(channel);
         this.shares = SharesGrpc.newBlockingStub(channel);
@@ -57,7 +57,7 @@ public final class NodeClient implements ClientAdapter {
     }
 
     @Override
-    public Answer perform(Action action, long deadlineMillis) throws CallException {
+    public Response perform(Action action, long deadlineMillis) throws CallException {
         KVGrpc.KVBlockingStub stub = kv.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS);
         try {
             return new SharedActionTranslator(
@@ -110,7 +110,7 @@ public final class NodeClient implements ClientAdapter {
      *
      * @param revision 0 for the newest
      */
-    Answer everythingAt(long revision) {
+    Response everythingAt(long revision) {
         return ActionTranslator.range(
                 withLongDeadline(),
                 RangeRequest.newBuilder()

@@ -13,9 +13,9 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.ConflictingVersion;
 import io.lockstep.jepsen.history.KeyVersion;
+import io.lockstep.jepsen.history.Response;
 import io.lockstep.proto.share.Conflict;
 import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.ConflictsResponse;
@@ -28,10 +28,10 @@ import io.lockstep.proto.share.VersionId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Translates the actions on shared prefixes into requests, and the responses into answers. */
+/** Translates the actions on shared prefixes into requests, and the responses into responses. */
 record SharedActionTranslator(ActionTranslator.Api kv, SharesBlockingStub shares) {
     /** Performs any action. Exceptions of the call are passed on. */
-    Answer perform(Action action) {
+    Response perform(Action action) {
         if (action instanceof Action.Replace replace) {
             return replace(replace);
         }
@@ -44,7 +44,7 @@ record SharedActionTranslator(ActionTranslator.Api kv, SharesBlockingStub shares
         return action instanceof Action.AskLag ? lag(action.key()) : ActionTranslator.perform(kv, action);
     }
 
-    private Answer replace(Action.Replace action) {
+    private Response replace(Action.Replace action) {
         Ack ack = action.awaitsSites() ? Ack.ACK_SITES : Ack.ACK_UNSET;
         if (action.isOnePut()) {
             PutResponse put = kv.put(put(action, action.key()).setAck(ack).build());
@@ -88,16 +88,16 @@ record SharedActionTranslator(ActionTranslator.Api kv, SharesBlockingStub shares
         return put.hasPrevKv() ? List.of(put.getPrevKv()) : List.of();
     }
 
-    private static Answer written(ResponseHeader header, List<KeyValue> replaced) {
-        return new Answer(
+    private static Response written(ResponseHeader header, List<KeyValue> replaced) {
+        return new Response(
                 header.getRevision(),
                 true,
                 replaced.stream().map(KeyVersion::of).toList(),
-                Answer.UNPROVEN,
-                new Answer.Acknowledged(true, header.getAckMissingList()));
+                Response.UNPROVEN,
+                new Response.Acknowledged(true, header.getAckMissingList()));
     }
 
-    private Answer conflicts(String prefix) {
+    private Response conflicts(String prefix) {
         ConflictsRequest.Builder request = ConflictsRequest.newBuilder()
                 .setKey(ActionTranslator.bytes(prefix))
                 .setRangeEnd(ActionTranslator.prefixEnd(prefix));
@@ -116,16 +116,16 @@ record SharedActionTranslator(ActionTranslator.Api kv, SharesBlockingStub shares
                 request.setKey(conflict.getKey().concat(ByteString.copyFrom(new byte[1])));
             }
         } while (page.getMore());
-        return new Answer(
+        return new Response(
                 page.getHeader().getRevision(),
                 true,
                 List.of(),
-                Answer.UNPROVEN,
-                Answer.Acknowledged.COMMITTED,
+                Response.UNPROVEN,
+                Response.Acknowledged.COMMITTED,
                 rivals);
     }
 
-    private Answer resolve(Action.Resolve action) {
+    private Response resolve(Action.Resolve action) {
         ResolveRequest.Builder request = ResolveRequest.newBuilder()
                 .setKey(ActionTranslator.bytes(action.key()))
                 .setDelete(action.value() == null)
@@ -134,17 +134,17 @@ record SharedActionTranslator(ActionTranslator.Api kv, SharesBlockingStub shares
                 .forEach(rival -> request.addReplaces(
                         VersionId.newBuilder().setOrigin(rival.origin()).setNumber(rival.number())));
         ResolveResponse response = shares.resolve(request.build());
-        return new Answer(response.getHeader().getRevision(), response.getSucceeded(), List.of());
+        return new Response(response.getHeader().getRevision(), response.getSucceeded(), List.of());
     }
 
-    private Answer lag(String prefix) {
+    private Response lag(String prefix) {
         ShareStatusResponse response = shares.status(ShareStatusRequest.getDefaultInstance());
         long millis = response.getSharesList().stream()
                 .filter(status -> status.getShare().getPrefix().equals(ActionTranslator.bytes(prefix)))
                 .flatMap(status -> status.getLinksList().stream())
-                .mapToLong(link -> link.hasBehindMillis() ? link.getBehindMillis() : Answer.UNPROVEN)
+                .mapToLong(link -> link.hasBehindMillis() ? link.getBehindMillis() : Response.UNPROVEN)
                 .findFirst()
-                .orElse(Answer.UNPROVEN);
-        return new Answer(response.getHeader().getRevision(), true, List.of(), millis);
+                .orElse(Response.UNPROVEN);
+        return new Response(response.getHeader().getRevision(), true, List.of(), millis);
     }
 }

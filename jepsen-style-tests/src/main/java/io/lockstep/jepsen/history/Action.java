@@ -34,7 +34,7 @@ public sealed interface Action {
     }
 
     /**
-     * Returns how stale the answer may be. A read at an old revision is linearizable: its member must be up to date.
+     * Returns how stale the response may be. A read at an old revision is linearizable: its member must be up to date.
      */
     default Consistency consistency() {
         return Consistency.LINEARIZABLE;
@@ -197,7 +197,7 @@ public sealed interface Action {
     }
 
     /**
-     * Puts and deletions of shared keys, at one revision. The answer has the versions that they replaced.
+     * Puts and deletions of shared keys, at one revision. The response has the versions that they replaced.
      *
      * @param deletes without puts, these keys must be neighbours, because they are deleted as one range
      * @param awaitsSites whether the write is sent with {@code ack=sites}
@@ -268,7 +268,7 @@ public sealed interface Action {
         }
     }
 
-    /** A query of how far a site lags behind its peer in a shared prefix. The answer's staleness bounds the lag. */
+    /** A query of how far a site lags behind its peer in a shared prefix. The response's staleness bounds the lag. */
     record AskLag(String key) implements Action {
         @Override
         public String name() {

@@ -7,15 +7,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of one client, from just before it was sent until just after its answer arrived.
+ * One call of one client, from just before it was sent until just after its response arrived.
  *
  * @param index unique in a history, in order of invocation
  * @param process a logical client with at most one open operation. After an unknown outcome, the thread continues under
  *     a new process number
  * @param node the node that was asked, from 1
  * @param invokedNanos the {@link System#nanoTime} before the request was sent
- * @param returnedNanos the same clock after the answer or the error arrived
- * @param answer present exactly if the outcome is OK
+ * @param returnedNanos the same clock after the response or the error arrived
+ * @param response present exactly if the outcome is OK
  * @param error a message for the report; absent if the outcome is OK
  */
 public record Operation(
@@ -26,7 +26,7 @@ public record Operation(
         long invokedNanos,
         long returnedNanos,
         Outcome outcome,
-        @Nullable Answer answer,
+        @Nullable Response response,
         @Nullable String error) {
     private static final Pattern NAMED = Pattern.compile("#(\\d+) process ");
 
@@ -34,25 +34,25 @@ public record Operation(
         if (returnedNanos < invokedNanos) {
             throw new IllegalArgumentException("operation " + index + " returned before it was invoked");
         }
-        if ((outcome == Outcome.OK) != (answer != null)) {
-            throw new IllegalArgumentException("operation " + index + " is " + outcome + " with answer " + answer);
+        if ((outcome == Outcome.OK) != (response != null)) {
+            throw new IllegalArgumentException("operation " + index + " is " + outcome + " with answer " + response);
         }
     }
 
-    /** The answer of an operation that is OK. */
-    public Answer known() {
-        if (answer == null) {
+    /** The response of an operation that is OK. */
+    public Response known() {
+        if (response == null) {
             throw new IllegalStateException("operation " + index + " has no answer: " + outcome);
         }
-        return answer;
+        return response;
     }
 
     /** Returns whether this operation has certainly changed the store. */
     public boolean changedStore() {
         return action.mutates()
-                && answer != null
-                && answer.succeeded()
-                && answer.acknowledged().committed();
+                && response != null
+                && response.succeeded()
+                && response.acknowledged().committed();
     }
 
     /**
@@ -61,7 +61,7 @@ public record Operation(
     public boolean effectIsOpen() {
         return action.mutates()
                 && (outcome == Outcome.UNKNOWN
-                        || (answer != null && !answer.acknowledged().committed()));
+                        || (response != null && !response.acknowledged().committed()));
     }
 
     /** Returns the latest time at which this operation can take effect. There is no limit if its outcome is unknown. */
@@ -80,7 +80,7 @@ public record Operation(
     /** Describes this operation in one line, with times in seconds since {@code originNanos}. */
     public String describe(long originNanos) {
         String said = switch (outcome) {
-            case OK -> describeAnswer();
+            case OK -> describeResponse();
             case FAIL -> "failed: " + error;
             case UNKNOWN -> "unknown: " + error;
         };
@@ -95,8 +95,8 @@ public record Operation(
                 (returnedNanos - originNanos) / 1e9);
     }
 
-    private String describeAnswer() {
-        Answer known = known();
+    private String describeResponse() {
+        Response known = known();
         StringBuilder text = new StringBuilder("rev ").append(known.revision());
         if (action.mutates()) {
             text.append(known.succeeded() ? ", done" : ", not done");

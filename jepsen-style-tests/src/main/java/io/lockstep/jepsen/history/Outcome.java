@@ -2,7 +2,7 @@ package io.lockstep.jepsen.history;
 
 /** How an operation ended. Verdicts are only correct if {@link #FAIL} and {@link #UNKNOWN} are never confused. */
 public enum Outcome {
-    /** The operation happened, and its answer is known. */
+    /** The operation happened, and its response is known. */
     OK,
     /** The operation definitely did not happen. */
     FAIL,

@@ -1,5 +1,5 @@
 /**
- * The history of a run: the operations that clients sent, and the answers that they got. The values are immutable, and
+ * The history of a run: the operations that clients sent, and the responses that they got. The values are immutable, and
  * only {@link io.lockstep.jepsen.history.HistoryRecorder} is shared between threads. Workloads and checkers use this package,
  * which knows neither.
  */

@@ -37,7 +37,7 @@ public record MutantRunner(Path results) {
     /**
      * The results of several runs with the same bug.
      *
-     * @param seconds for each run that found the bug, the time until the first answer that revealed it
+     * @param seconds for each run that found the bug, the time until the first response that revealed it
      * @param by the first checker that reported the bug, and its message
      */
     public record Findings(int found, int runs, List<Double> seconds, String by) {

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Hits a copy of the user's program when a write has been executed: the answer is lost, or the copy is killed. */
+/** Hits a copy of the user's program when a write has been executed: the response is lost, or the copy is killed. */
 final class AfterWriteFault implements AimedFault {
     /** Longer than the usual deadline of 5 s. A call with a longer one fails when its connection is reset. */
     private static final Duration HELD = Duration.ofSeconds(7);
@@ -35,7 +35,7 @@ final class AfterWriteFault implements AimedFault {
         this.kills = kills;
     }
 
-    static Fault loseAnswer(Cluster cluster, List<Integer> nodes) {
+    static Fault loseResponse(Cluster cluster, List<Integer> nodes) {
         return new AfterWriteFault(cluster, false);
     }
 
@@ -45,7 +45,7 @@ final class AfterWriteFault implements AimedFault {
 
     @Override
     public ProblemList begin() {
-        hit = (kills ? programs.crashTrap() : programs.answerTrap())
+        hit = (kills ? programs.crashTrap() : programs.responseTrap())
                 .await(programs.running())
                 .orElse(null);
         if (hit == null) {
@@ -68,7 +68,7 @@ final class AfterWriteFault implements AimedFault {
     public ProblemList end() throws IOException {
         if (hit != null) {
             ProgramCopy copy = hit.copy();
-            copy.link().dropHeldAnswers();
+            copy.link().dropHeldResponses();
             if (kills) {
                 long sentBefore = copy.link().sentBytes();
                 copy.restart();

@@ -122,7 +122,7 @@ final class DataCorruptionFault implements Fault {
         cluster.allowExit(nodes);
         for (int node : nodes) {
             String otherwise = "n" + node + " neither finds a leader nor exits";
-            ProblemList stuck = ClusterFaults.retryWithin(TIMEOUT, otherwise, () -> {
+            ProblemList stuck = ClusterFaults.retryWithin(Nemesis.RECOVERY, otherwise, () -> {
                 if (!cluster.isAlive(node)) {
                     refused.add(node);
                 }

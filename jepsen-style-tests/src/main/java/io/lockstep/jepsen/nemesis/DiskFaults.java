@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Disks lose power, fill up, hang, turn read-only, or fail to sync. A node may exit because of that, but it must not
- * give wrong answers.
+ * give wrong responses.
  */
 final class DiskFaults {
     private static final int DISARM_ATTEMPTS = 100;

@@ -229,7 +229,7 @@ public enum FaultKind {
     CUT_COPY(Group.COPIES, FaultTarget.NONE, true, CopyFault::cut),
 
     /** These last at most 15 s, so none is prolonged until a majority accepts writes. */
-    LOST_ANSWER(Group.PROGRAM, FaultTarget.NONE, false, AfterWriteFault::loseAnswer),
+    LOST_ANSWER(Group.PROGRAM, FaultTarget.NONE, false, AfterWriteFault::loseResponse),
     LAGGING_MEMBER(Group.PROGRAM, FaultTarget.READ_BY_COPY, false, LongPartitionFault::new),
     NO_MAJORITY(Group.PROGRAM, FaultTarget.ALL, false, LongPartitionFault::new),
     KILL_COPY(Group.PROGRAM, FaultTarget.NONE, false, AfterWriteFault::killCopy),

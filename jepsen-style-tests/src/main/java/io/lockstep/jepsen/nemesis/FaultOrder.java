@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * last, because a restart is slow on a busy machine.
  *
  * <p>With faults of copies, that round would be too long, so two pairs overlap in which neither fault hides the other.
- * The majority is lost while an answer is held back, and the other copies meet a partition while one is cut off.
+ * The majority is lost while a response is held back, and the other copies meet a partition while one is cut off.
  *
  * <p>After that, every second step hits a copy. The other steps alternate between faults of servers and those of calls.
  */

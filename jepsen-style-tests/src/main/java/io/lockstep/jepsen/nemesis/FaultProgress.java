@@ -60,7 +60,7 @@ public record FaultProgress(
      *
      * @param node the member that its holder used
      * @param longestGap the longest time from one attempt to renew it to the next
-     * @param longestPause the longest time from one answer to the next
+     * @param longestPause the longest time from one response to the next
      */
     public record Lease(int node, boolean lost, Duration longestGap, Interval longestPause) {}
 

@@ -52,8 +52,8 @@ final class LostChangesReader implements WatchListener {
     }
 
     @Override
-    public void onAnswer(WatchResponse answer) {
-        answer.getEventsList().forEach(event -> received.add(lost(event)));
+    public void onAnswer(WatchResponse response) {
+        response.getEventsList().forEach(event -> received.add(lost(event)));
         if (!received.isEmpty() && received.get(received.size() - 1).revision() >= lastRevision) {
             all.complete(List.copyOf(received));
         }
@@ -68,8 +68,8 @@ final class LostChangesReader implements WatchListener {
     }
 
     @Override
-    public void onCompacted(WatchResponse answer) {
-        onRefused("compacted up to revision " + answer.getCompactRevision());
+    public void onCompacted(WatchResponse response) {
+        onRefused("compacted up to revision " + response.getCompactRevision());
     }
 
     @Override

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * <p>Each member has a client that renews a lease through it. The client stays with a member that is only slow.
  *
  * <p>Under a CPU limit it counts failed calls instead of bytes. It sends these calls itself, since a workload's clients
- * wait for their answers, and so spare a member that is behind.
+ * wait for their responses, and so spare a member that is behind.
  */
 final class ProgressMeter implements Fault {
     private static final long RENEW_PAUSE_MILLIS = 500;

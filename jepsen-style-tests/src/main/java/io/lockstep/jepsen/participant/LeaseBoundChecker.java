@@ -96,7 +96,7 @@ final class LeaseBoundChecker {
                 .reduce(renewedNanos, Math::max);
     }
 
-    /** A keep-alive without a prompt answer may wait in a paused member, or behind a cut link, until that fault ends. */
+    /** A keep-alive without a prompt response may wait in a paused member, or behind a cut link, until that fault ends. */
     private long executedByNanos(Renewal renewal) {
         if (renewal.answered() && renewal.receivedNanos() - renewal.sentNanos() < PROMPT_NANOS) {
             return renewal.receivedNanos();

@@ -128,26 +128,26 @@ final class ResumingWatcher {
         }
     }
 
-    private synchronized void onResponse(Stream which, WatchResponse answer) {
+    private synchronized void onResponse(Stream which, WatchResponse response) {
         if (which != stream || closed) {
             return;
         }
-        long revision = answer.getHeader().getRevision();
-        if (answer.getCanceled()) {
-            messages.add(new WatchMessage.Canceled(answer.getCompactRevision(), answer.getCancelReason()));
-            from = Math.max(from, answer.getCompactRevision()); // earlier revisions are gone for good
+        long revision = response.getHeader().getRevision();
+        if (response.getCanceled()) {
+            messages.add(new WatchMessage.Canceled(response.getCompactRevision(), response.getCancelReason()));
+            from = Math.max(from, response.getCompactRevision()); // earlier revisions are gone for good
             which.end();
             broken(which, "cancelled");
-        } else if (answer.getCreated()) {
+        } else if (response.getCreated()) {
             which.created = true;
             messages.add(new WatchMessage.Created(which.number + 1, from, revision));
             from = from == 0 ? revision + 1 : from;
-        } else if (answer.getEventsCount() == 0) {
+        } else if (response.getEventsCount() == 0) {
             messages.add(new WatchMessage.Progress(revision));
             from = Math.max(from, revision + 1);
         } else {
             List<WatchMessage.ReceivedEvent> events =
-                    answer.getEventsList().stream().map(ResumingWatcher::seen).toList();
+                    response.getEventsList().stream().map(ResumingWatcher::seen).toList();
             messages.add(new WatchMessage.Events(revision, System.nanoTime(), events));
             events.forEach(seen -> there.put(seen.change().key(), seen.change().after() != null));
             from = Math.max(from, events.get(events.size() - 1).change().revision() + 1);
@@ -215,8 +215,8 @@ final class ResumingWatcher {
         }
 
         @Override
-        public void onNext(WatchResponse answer) {
-            onResponse(this, answer);
+        public void onNext(WatchResponse response) {
+            onResponse(this, response);
         }
 
         @Override

@@ -46,7 +46,7 @@ final class SlowConsumerInterceptor implements ClientInterceptor {
         }
 
         @Override
-        public void onMessage(A answer) {
+        public void onMessage(A response) {
             if (System.nanoTime() - wokeNanos > AWAKE_NANOS) {
                 long fellAsleepNanos = System.nanoTime();
                 while (mayDoze.getAsBoolean() && System.nanoTime() - fellAsleepNanos < ASLEEP_NANOS) {
@@ -54,7 +54,7 @@ final class SlowConsumerInterceptor implements ClientInterceptor {
                 }
                 wokeNanos = System.nanoTime();
             }
-            super.onMessage(answer);
+            super.onMessage(response);
         }
     }
 }

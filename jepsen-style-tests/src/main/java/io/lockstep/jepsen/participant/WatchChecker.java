@@ -84,14 +84,14 @@ final class WatchChecker {
         }
 
         private Optional<String> wrongIn(WatchMessage message) {
-            if (message instanceof WatchMessage.Created answer) {
-                return created(answer);
+            if (message instanceof WatchMessage.Created response) {
+                return created(response);
             }
-            if (message instanceof WatchMessage.Events answer) {
-                return events(answer);
+            if (message instanceof WatchMessage.Events response) {
+                return events(response);
             }
-            if (message instanceof WatchMessage.Progress answer) {
-                return progress(answer.revision());
+            if (message instanceof WatchMessage.Progress response) {
+                return progress(response.revision());
             }
             return message instanceof WatchMessage.Canceled canceled ? canceled(canceled) : Optional.empty();
         }
@@ -99,23 +99,23 @@ final class WatchChecker {
         /**
          * Checks that a cancellation was justified by a compaction. The watch then continues at the compact revision.
          */
-        private Optional<String> canceled(WatchMessage.Canceled answer) {
-            if (answer.compactRevision() <= Math.max(askedFrom, Math.max(lastRevision, lastProgress) + 1)) {
-                return Optional.of("was cancelled, although its next revision was not compacted: " + answer);
+        private Optional<String> canceled(WatchMessage.Canceled response) {
+            if (response.compactRevision() <= Math.max(askedFrom, Math.max(lastRevision, lastProgress) + 1)) {
+                return Optional.of("was cancelled, although its next revision was not compacted: " + response);
             }
-            if (!tolerances.allowsCompactionTo(answer.compactRevision())) {
-                return Optional.of("was cancelled for a compaction that nobody asked for: " + answer);
+            if (!tolerances.allowsCompactionTo(response.compactRevision())) {
+                return Optional.of("was cancelled for a compaction that nobody asked for: " + response);
             }
-            while (next < due.size() && due.get(next).revision() < answer.compactRevision()) {
+            while (next < due.size() && due.get(next).revision() < response.compactRevision()) {
                 next++;
             }
             return Optional.empty();
         }
 
-        private Optional<String> created(WatchMessage.Created answer) {
-            askedFrom = answer.from() > 0 ? answer.from() : answer.revision() + 1;
-            if (answer.revision() < 1 || answer.revision() > log.lastRevision()) {
-                return Optional.of("created at revision " + answer.revision() + ", which never existed");
+        private Optional<String> created(WatchMessage.Created response) {
+            askedFrom = response.from() > 0 ? response.from() : response.revision() + 1;
+            if (response.revision() < 1 || response.revision() > log.lastRevision()) {
+                return Optional.of("created at revision " + response.revision() + ", which never existed");
             }
             isFirst = true;
             if (created) {
@@ -130,16 +130,16 @@ final class WatchChecker {
             return Optional.empty();
         }
 
-        private Optional<String> events(WatchMessage.Events answer) {
+        private Optional<String> events(WatchMessage.Events response) {
             if (!created) {
-                return Optional.of("received " + answer + " before it was created");
+                return Optional.of("received " + response + " before it was created");
             }
             List<EventLog.Change> group = new ArrayList<>();
-            for (WatchMessage.ReceivedEvent seen : answer.events()) {
+            for (WatchMessage.ReceivedEvent seen : response.events()) {
                 if (group.isEmpty()) {
                     group = nextRevision();
                 }
-                Optional<String> wrong = event(seen, group, answer.nanos());
+                Optional<String> wrong = event(seen, group, response.nanos());
                 if (wrong.isPresent()) {
                     return wrong;
                 }
@@ -148,11 +148,11 @@ final class WatchChecker {
             }
             isFirst = false;
             if (!group.isEmpty()) {
-                return Optional.of("received half of revision " + lastRevision + " in one answer, without " + group);
+                return Optional.of("received half of revision " + lastRevision + " in one response, without " + group);
             }
-            return answer.revision() < lastRevision
+            return response.revision() < lastRevision
                     ? Optional.of(
-                            "received revision " + lastRevision + " from a member at revision " + answer.revision())
+                            "received revision " + lastRevision + " from a member at revision " + response.revision())
                     : Optional.empty();
         }
 

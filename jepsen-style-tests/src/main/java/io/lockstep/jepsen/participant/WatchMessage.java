@@ -18,7 +18,7 @@ sealed interface WatchMessage {
      */
     record Created(int node, long from, long revision) implements WatchMessage {}
 
-    /** One answer with events. */
+    /** One response with events. */
     record Events(long revision, long nanos, List<ReceivedEvent> events) implements WatchMessage {
         public Events {
             events = List.copyOf(events);

@@ -22,7 +22,7 @@ public final class WatchParticipant implements Participant {
     private static final int MAX_SHORT_TICKS = 60;
     private static final int REVISIONS_BACK = 400;
     private static final int REVISIONS_AHEAD = 20;
-    private static final int MAX_ANSWER_BYTES = 64 << 20;
+    private static final int MAX_RESPONSE_BYTES = 64 << 20;
     private static final int DOZING_WINDOW_BYTES = 4 << 10;
 
     private final String prefix;
@@ -98,7 +98,7 @@ public final class WatchParticipant implements Participant {
         return NettyChannelBuilder.forAddress(host, port)
                 .usePlaintext()
                 .disableRetry()
-                .maxInboundMessageSize(MAX_ANSWER_BYTES);
+                .maxInboundMessageSize(MAX_RESPONSE_BYTES);
     }
 
     private void drive() {

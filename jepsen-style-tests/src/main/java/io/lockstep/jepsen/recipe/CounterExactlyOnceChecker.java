@@ -46,7 +46,7 @@ public final class CounterExactlyOnceChecker {
                 0, additions.stream().mapToLong(CounterCall::total).max().orElse(0) - end);
         if (unowned > unknown) {
             violations.violation(
-                    "%d was added for which nobody got an answer, but only %d has an unknown outcome",
+                    "%d was added for which nobody got a response, but only %d has an unknown outcome",
                     unowned, unknown);
         }
         return violations.result(

@@ -95,7 +95,7 @@ final class LockAndSemaphoreUser implements Runnable {
                     .commit(Txn.when(lock.held()).then(Op.put(key, value)))
                     .succeeded();
             return done ? FencedWriteOutcome.DONE : FencedWriteOutcome.REFUSED;
-        } catch (ClientException noAnswer) {
+        } catch (ClientException noResponse) {
             return FencedWriteOutcome.UNKNOWN;
         }
     }

@@ -30,7 +30,7 @@ public final class CheckerRunner {
     private CheckerRunner() {}
 
     /**
-     * Runs the workload's checkers. Also checks that every answer agrees with the log of all changes at the answer's
+     * Runs the workload's checkers. Also checks that every response agrees with the log of all changes at the response's
      * revision.
      *
      * @param changes the log of all changes, if it could be read

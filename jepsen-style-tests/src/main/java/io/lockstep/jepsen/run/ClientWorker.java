@@ -81,9 +81,9 @@ final class ClientWorker implements Runnable {
         long invokedNanos = System.nanoTime();
         Operation operation;
         try {
-            var answer = target.adapter().perform(sent, NodeClient.DEFAULT_DEADLINE_MILLIS);
+            var response = target.adapter().perform(sent, NodeClient.DEFAULT_DEADLINE_MILLIS);
             operation = new Operation(
-                    index, process, target.node(), action, invokedNanos, System.nanoTime(), Outcome.OK, answer, null);
+                    index, process, target.node(), action, invokedNanos, System.nanoTime(), Outcome.OK, response, null);
         } catch (CallException e) {
             operation = new Operation(
                     index,

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * The trade-off between consistency and availability that a run has shown: for each kind of call, on each side of the
  * partitions, how many were answered, how fast, and how stale. Both reports begin with this table.
  *
- * <p>A call belongs to the partition during which it was sent. It is left out if its answer arrived after the partition
+ * <p>A call belongs to the partition during which it was sent. It is left out if its response arrived after the partition
  * began to heal. Otherwise a partitioned node would seem to have served a linearizable read.
  */
 final class ConsistencyTradeoffTable {
@@ -34,7 +34,7 @@ final class ConsistencyTradeoffTable {
     static final String LEGEND =
             """
             "Took" and "failed after" are medians; clients give up after %s.
-            "Stalest" is the age of the oldest acknowledged write that an answer missed.
+            "Stalest" is the age of the oldest acknowledged write that a response missed.
             A bounded read allows %d ms, and asks the leader if it must; a local one never asks.
             A revision read must include a recent write.
             """.formatted(time(NodeClient.DEFAULT_DEADLINE_MILLIS * 1e6), Consistency.BOUND_MILLIS);

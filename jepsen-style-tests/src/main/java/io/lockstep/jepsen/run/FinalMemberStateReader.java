@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 final class FinalMemberStateReader {
     private static final int RETRY_MILLIS = 100;
     private static final int READ_ATTEMPTS = 5;
-    private static final long NO_ANSWER = -1;
+    private static final long NO_RESPONSE = -1;
     /**
      * How long the sites may take to reach the same compact revision. A standby fetches its source's compact revision
      * once a minute.
@@ -46,7 +46,7 @@ final class FinalMemberStateReader {
 
     /** Waits, with a timeout, until all members have the same revision. Returns the highest revision. */
     long awaitSameRevision() {
-        Predicate<NavigableSet<Long>> agree = all -> all.size() == 1 && all.first() != NO_ANSWER;
+        Predicate<NavigableSet<Long>> agree = all -> all.size() == 1 && all.first() != NO_RESPONSE;
         NavigableSet<Long> revisions = Wait.poll(Nemesis.RECOVERY, RETRY_MILLIS, this::revisions, agree);
         if (!agree.test(revisions)) {
             problems.add("nodes stay at different revisions: " + revisions);
@@ -63,7 +63,7 @@ final class FinalMemberStateReader {
     }
 
     private long revision(int node) {
-        return cluster.status(node).map(NodeStatus::revision).orElse(NO_ANSWER);
+        return cluster.status(node).map(NodeStatus::revision).orElse(NO_RESPONSE);
     }
 
     /**

@@ -35,8 +35,8 @@ final class HtmlReport {
                     "The number of an election. Two nodes may claim to lead at once, but never in the same term of one cluster."),
             new Term(
                     "linearizable",
-                    "Each operation seems to happen at one instant between its request and its answer."),
-            new Term("staleness", "The age of the oldest acknowledged write that an answer misses."),
+                    "Each operation seems to happen at one instant between its request and its response."),
+            new Term("staleness", "The age of the oldest acknowledged write that a response misses."),
             new Term(
                     "median, p99",
                     "Half of the answered operations took at most the median, and 99 % at most the p99."));
@@ -183,11 +183,11 @@ final class HtmlReport {
                 "State of the nodes",
                 charts.states(),
                 "The role and the term that each node reported, polled four times a second. A node counts as down"
-                        + " until its first answer. A partitioned node still answers clients.");
+                        + " until its first response. A partitioned node still answers clients.");
         charts.staleness()
                 .ifPresent(chart -> page.figure(
                         chart,
-                        "The stalest answer in each half second: the member's bound (proven), and what"
+                        "The stalest response in each half second: the member's bound (proven), and what"
                                 + " the clients measured (true). The true line must not be above the proven one"
                                 + " while the clocks stay within --max-clock-drift."));
     }

@@ -31,7 +31,7 @@ final class LeaseConditionFinder {
     /**
      * Both lists are in order of time.
      *
-     * @param hasStandby if so, any gap in a node's answers may be a switch of sites, which starts the TTLs again
+     * @param hasStandby if so, any gap in a node's responses may be a switch of sites, which starts the TTLs again
      */
     LeaseConditionFinder(Interval run, List<Probe> probes, List<Sample> states, boolean hasStandby) {
         this.run = run;

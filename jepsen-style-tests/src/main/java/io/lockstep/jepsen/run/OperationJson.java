@@ -8,12 +8,12 @@ import com.google.gson.JsonObject;
 import com.google.gson.reflect.TypeToken;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.ConflictingVersion;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -80,23 +80,23 @@ final class OperationJson {
             json.addProperty("error", operation.error());
             return json;
         }
-        Answer answer = operation.known();
-        json.addProperty("revision", answer.revision());
-        json.addProperty("succeeded", answer.succeeded());
+        Response response = operation.known();
+        json.addProperty("revision", response.revision());
+        json.addProperty("succeeded", response.succeeded());
         JsonArray versions = new JsonArray();
-        answer.versions().forEach(version -> versions.add(versionJson(version)));
+        response.versions().forEach(version -> versions.add(versionJson(version)));
         json.add("versions", versions);
-        if (answer.stalenessMillis() != Answer.UNPROVEN) {
-            json.addProperty("staleness", answer.stalenessMillis());
+        if (response.stalenessMillis() != Response.UNPROVEN) {
+            json.addProperty("staleness", response.stalenessMillis());
         }
-        if (!answer.rivals().isEmpty()) {
-            json.add("rivals", GSON.toJsonTree(answer.rivals()));
+        if (!response.rivals().isEmpty()) {
+            json.add("rivals", GSON.toJsonTree(response.rivals()));
         }
-        if (!answer.acknowledged().committed()) {
+        if (!response.acknowledged().committed()) {
             json.addProperty("committed", false);
         }
-        if (!answer.acknowledged().missing().isEmpty()) {
-            json.add("missing", GSON.toJsonTree(answer.acknowledged().missing()));
+        if (!response.acknowledged().missing().isEmpty()) {
+            json.add("missing", GSON.toJsonTree(response.acknowledged().missing()));
         }
         return json;
     }
@@ -141,7 +141,7 @@ final class OperationJson {
                 invoked,
                 end == null ? invoked : number(end, "time"),
                 outcome,
-                end != null && outcome == Outcome.OK ? answer(end) : null,
+                end != null && outcome == Outcome.OK ? response(end) : null,
                 outcome == Outcome.OK ? null : end == null ? "no end" : text(end, "error"));
     }
 
@@ -176,15 +176,15 @@ final class OperationJson {
         };
     }
 
-    private static Answer answer(JsonObject json) {
+    private static Response response(JsonObject json) {
         List<KeyVersion> versions = new ArrayList<>();
         field(json, "versions", "a list", JsonElement::getAsJsonArray).forEach(each -> versions.add(versionOf(each)));
-        return new Answer(
+        return new Response(
                 number(json, "revision"),
                 field(json, "succeeded", "true or false", JsonElement::getAsBoolean),
                 versions,
-                json.has("staleness") ? number(json, "staleness") : Answer.UNPROVEN,
-                new Answer.Acknowledged(!json.has("committed"), listOf(json.get("missing"), Long[].class)),
+                json.has("staleness") ? number(json, "staleness") : Response.UNPROVEN,
+                new Response.Acknowledged(!json.has("committed"), listOf(json.get("missing"), Long[].class)),
                 listOf(json.get("rivals"), ConflictingVersion[].class));
     }
 

@@ -123,7 +123,7 @@ final class ProblemChart {
                 chart,
                 "The operations that the checker \"" + checker
                         + "\" names are hatched; the others used the same keys at that time. Each bar runs from a"
-                        + " request to its answer. Hover over a bar for details.");
+                        + " request to its response. Hover over a bar for details.");
     }
 
     private Span span(Operation operation, Set<Integer> named, long from, double margin) {

@@ -23,7 +23,7 @@ record ProgramCoverage(ProgramOptions options, List<FaultRecord> faults, long ex
                 .collect(Collectors.joining(", "));
         List<String> lines = new ArrayList<>();
         lines.add("took effect: " + (counts.isEmpty() ? "no fault" : counts));
-        lines.add("answers lost after a write: " + Collections.frequency(effective, FaultKind.LOST_ANSWER)
+        lines.add("responses lost after a write: " + Collections.frequency(effective, FaultKind.LOST_ANSWER)
                 + "; leases expired: " + expiredLeases);
         Map<String, List<FaultKind>> missing = Stream.concat(
                         options.test().faults().stream(), ProgramOptions.defaultFaults(true, true).stream())

@@ -61,7 +61,9 @@ final class ProgramReport {
         head();
         timeline.excerpt().ifPresent(excerpt -> {
             page.paragraph(excerpt.reason());
-            log(excerpt.entries(), Entry::isUnusual);
+            page.log(excerpt.rows().stream()
+                    .map(row -> new HtmlPage.LogLine(row.entry().format(), row.named()))
+                    .toList());
             page.paragraph("These rows are a selection. The timeline below has the others.");
         });
         page.verbatim(String.join("\n", coverage.lines()));
@@ -75,7 +77,7 @@ final class ProgramReport {
         page.section(
                 "Timeline",
                 "Of very many events in the store, it has only those closest to the rows above, or to the end.");
-        log(timeline.all(), row -> row.isUnusual() || Set.of("", Entry.FAULT).contains(row.source()));
+        page.log(timeline.all().stream().map(ProgramReport::logLine).toList());
         page.figure("State of the nodes", charts.states(), "The role and the term that each node reported.");
         page.section("Repeat this run", "").verbatim(coverage.options().again());
         return page.end();
@@ -172,10 +174,9 @@ final class ProgramReport {
                 : text.substring(0, text.offsetByCodePoints(0, MAX_EXCERPT_CHARS)) + "…";
     }
 
-    private void log(List<Entry> rows, Predicate<Entry> highlighted) {
-        page.log(rows.stream()
-                .map(row -> new HtmlPage.LogLine(row.format(), highlighted.test(row)))
-                .toList());
+    private static HtmlPage.LogLine logLine(Entry row) {
+        return new HtmlPage.LogLine(
+                row.format(), row.isUnusual() || Set.of("", Entry.FAULT).contains(row.source()));
     }
 
     private static String victim(FaultRecord fault) {

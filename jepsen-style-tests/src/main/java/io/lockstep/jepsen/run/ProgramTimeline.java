@@ -19,19 +19,16 @@ final class ProgramTimeline {
     /** The whole timeline has at most this many of the store's unusual events, and as many of its others. */
     static final int MAX_STORE_ROWS = 1000;
 
-    private static final int FAILURE_LINES = 20;
-
     private final RunResult runResult;
     private final List<ProgramExit> exits;
-    private final List<Entry> store;
+    private final StoreHistory store;
     private final Optional<Excerpt> excerpt;
 
     ProgramTimeline(RunResult runResult, List<ProgramExit> exits, List<Observation> observations) {
         this.runResult = runResult;
         this.exits = exits;
         this.store = StoreHistory.of(
-                        observations, exits.stream().collect(Collectors.toMap(ProgramExit::name, ProgramExit::seconds)))
-                .entries();
+                observations, exits.stream().collect(Collectors.toMap(ProgramExit::name, ProgramExit::seconds)));
         this.excerpt = exits.stream()
                 .filter(exit -> exit.failed() && runResult.verdict() == Verdict.INVALID)
                 .min(Comparator.comparingDouble(ProgramExit::seconds))
@@ -40,24 +37,27 @@ final class ProgramTimeline {
 
     private Excerpt excerptBefore(ProgramExit exit) {
         return Excerpt.of(
-                inOrder(Stream.concat(store.stream(), printed())),
+                store,
+                printed().toList(),
                 runResult.faults().stream()
                         .filter(FaultRecord::effective)
+                        .sorted(Comparator.comparingLong(FaultRecord::beganNanos))
                         .map(this::rows)
                         .toList(),
-                new Failure(exit.name(), exit.seconds(), exit.describe(), exit.lastLines(FAILURE_LINES)));
+                new Failure(exit.name(), exit.seconds(), exit.describe()));
     }
 
-    /** Returns the rows that lead to the first failure, if the run is INVALID. */
+    /** Returns the rows about the first failure, if the run is INVALID. */
     Optional<Excerpt> excerpt() {
         return excerpt;
     }
 
-    /** Returns the excerpt for a terminal, or nothing. An arrow marks the unusual rows. */
+    /** Returns the excerpt for a terminal, or nothing. An arrow marks the rows that the failure names. */
     String excerptAsText() {
         return excerpt.map(found -> String.format("%n%s%n%n", found.reason())
-                        + found.entries().stream()
-                                .map(row -> (row.isUnusual() ? ">" : " ") + row.format() + System.lineSeparator())
+                        + found.rows().stream()
+                                .map(row ->
+                                        (row.named() ? ">" : " ") + row.entry().format() + System.lineSeparator())
                                 .collect(Collectors.joining()))
                 .orElse("");
     }
@@ -65,8 +65,11 @@ final class ProgramTimeline {
     /** Returns the whole timeline. Of very many events in the store, it has those closest to the excerpt or the end. */
     List<Entry> all() {
         double focus = excerpt.map(Excerpt::seconds)
-                .orElse(store.isEmpty() ? 0 : store.get(store.size() - 1).seconds());
-        List<Entry> closestFirst = store.stream()
+                .orElse(
+                        store.entries().isEmpty()
+                                ? 0
+                                : store.entries().getLast().seconds());
+        List<Entry> closestFirst = store.entries().stream()
                 .sorted(Comparator.comparingDouble(row -> Math.abs(row.seconds() - focus)))
                 .toList();
         return inOrder(Stream.of(
@@ -97,7 +100,10 @@ final class ProgramTimeline {
         String begins = name + (fault.effective() ? " begins: " : " has no proven effect: ") + fault.detail();
         return new Excerpt.Fault(
                 Entry.of(seconds(fault.beganNanos()), Entry.FAULT, begins),
-                Entry.of(seconds(fault.endedNanos()), Entry.FAULT, name + " ends"));
+                Entry.of(seconds(fault.endedNanos()), Entry.FAULT, name + " ends"),
+                fault.effective() && fault.kind().namesCopy()
+                        ? "copy " + fault.nodes().getFirst()
+                        : "");
     }
 
     private double seconds(long nanos) {

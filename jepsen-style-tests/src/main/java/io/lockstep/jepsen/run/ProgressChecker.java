@@ -35,7 +35,7 @@ final class ProgressChecker {
     private static final Duration MAX_RENEWAL_GAP = FaultProgress.TTL.dividedBy(2);
 
     private static final double MAX_BYTES_RATIO = 1.5;
-    /** Under a light load, heartbeats and the answers to forwarded calls outweigh the entries. */
+    /** Under a light load, heartbeats and the responses to forwarded calls outweigh the entries. */
     private static final long SPARE_BYTES = 2 << 20;
 
     private final ViolationCollector violations = new ViolationCollector();

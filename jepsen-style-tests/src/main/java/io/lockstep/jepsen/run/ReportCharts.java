@@ -85,7 +85,7 @@ final class ReportCharts {
     }
 
     List<Chart> clients() {
-        return List.of(answers(), latency());
+        return List.of(responses(), latency());
     }
 
     List<Chart> states() {
@@ -159,7 +159,7 @@ final class ReportCharts {
         return perBin(operation -> operation.outcome() == outcome, true, sent -> sent.size() / BIN_SECONDS);
     }
 
-    private Chart answers() {
+    private Chart responses() {
         return new TimeChart(
                 "Operations a second",
                 time(),

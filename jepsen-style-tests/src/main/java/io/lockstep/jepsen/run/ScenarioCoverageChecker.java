@@ -4,10 +4,10 @@ import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.jepsen.check.AckChecker;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.io.IOException;
@@ -134,7 +134,7 @@ final class ScenarioCoverageChecker {
                         operation.outcome() == Outcome.OK && !operation.action().mutates())
                 .filter(operation -> operation.action().consistency() != Consistency.LINEARIZABLE)
                 .map(operation -> operation.known().stalenessMillis())
-                .filter(millis -> millis != Answer.UNPROVEN)
+                .filter(millis -> millis != Response.UNPROVEN)
                 .mapToLong(Long::longValue)
                 .sorted()
                 .toArray();

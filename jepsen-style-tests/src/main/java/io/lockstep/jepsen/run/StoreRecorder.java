@@ -47,7 +47,7 @@ final class StoreRecorder implements AutoCloseable {
      */
     static final int MAX_OBSERVATIONS = 100_000;
 
-    private static final int MAX_ANSWER_BYTES = 32 << 20;
+    private static final int MAX_RESPONSE_BYTES = 32 << 20;
     private static final long RETRY_MILLIS = 200;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ByteString ALL_KEYS = ByteString.copyFromUtf8("\0");
@@ -70,7 +70,7 @@ final class StoreRecorder implements AutoCloseable {
         return (System.nanoTime() - originNanos) / 1e9;
     }
 
-    /** Records a request or an answer on the link of this copy. */
+    /** Records a request or a response on the link of this copy. */
     void record(CallMessage message, int copy) {
         CallTranslator.translate(message, copy, seconds()).forEach(this::add);
     }
@@ -97,14 +97,14 @@ final class StoreRecorder implements AutoCloseable {
 
     private void watchUntilItEnds(NodeProbe node) {
         ClientCall<WatchRequest, WatchResponse> call = node.channel()
-                .newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withMaxInboundMessageSize(MAX_ANSWER_BYTES));
+                .newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withMaxInboundMessageSize(MAX_RESPONSE_BYTES));
         CompletableFuture<Status> ended = new CompletableFuture<>();
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
-                    public void onMessage(WatchResponse answer) {
-                        record(answer);
-                        if (answer.getCanceled()) {
+                    public void onMessage(WatchResponse response) {
+                        record(response);
+                        if (response.getCanceled()) {
                             ended.complete(Status.CANCELLED);
                         }
                     }
@@ -133,10 +133,10 @@ final class StoreRecorder implements AutoCloseable {
         return revision + 1;
     }
 
-    private synchronized void record(WatchResponse answer) {
+    private synchronized void record(WatchResponse response) {
         long known = revision;
         double seconds = seconds();
-        for (Event event : answer.getEventsList()) {
+        for (Event event : response.getEventsList()) {
             KeyValue kv = event.getKv();
             if (kv.getModRevision() > known) {
                 revision = kv.getModRevision();
@@ -145,7 +145,7 @@ final class StoreRecorder implements AutoCloseable {
                         seconds, revision, Bytes.of(kv.getKey()), Bytes.of(kv.getValue()), kv.getLease(), deleted));
             }
         }
-        skipTo(answer.getCompactRevision());
+        skipTo(response.getCompactRevision());
     }
 
     private synchronized void skipTo(long next) {

@@ -19,19 +19,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds the call that has made a change. An answer that names the change's revision proves it. Otherwise the call is
+ * Finds the call that has made a change. A response that names the change's revision proves it. Otherwise the call is
  * among the recent ones whose revision is unknown, and that name the key.
  */
 final class AuthorFinder {
     /** How long after its request a write may still take effect. This outlasts an outage of the cluster. */
     private static final double MAX_DELAY_SECONDS = 20;
 
-    /** How far apart the answer to a revocation and its deletions may be observed. */
+    /** How far apart the response to a revocation and its deletions may be observed. */
     private static final double SAME_TIME_SECONDS = 1;
 
     private static final int MAX_CANDIDATES = 200;
 
-    private final Map<Call, WriteAnswered> answers = new HashMap<>();
+    private final Map<Call, WriteAnswered> responses = new HashMap<>();
     private final Map<Long, List<WriteSent>> byRevision = new HashMap<>();
     private final NavigableMap<Double, WriteSent> withoutRevision = new TreeMap<>();
     private final Map<Long, NavigableMap<Double, Integer>> revokers = new HashMap<>();
@@ -39,18 +39,22 @@ final class AuthorFinder {
 
     /**
      * @param answered whether the copy has learnt the outcome
-     * @param proven whether an answer names the change's revision
+     * @param proven whether a response names the change's revision
      * @param atomic whether the call read or compared the key in the same step
      */
-    record Author(int copy, boolean answered, boolean proven, boolean atomic) {}
+    record Author(Call call, boolean answered, boolean proven, boolean atomic) {
+        String name() {
+            return Entry.nameOf(call.copy());
+        }
+    }
 
     /** A program may choose the same ID again, so a lease is identified by the time of its grant too. */
     record Lease(long id, double grantSeconds) {}
 
     AuthorFinder(List<Observation> observations) {
         for (Observation observation : observations) {
-            if (observation instanceof WriteAnswered answer) {
-                answers.put(answer.call(), answer);
+            if (observation instanceof WriteAnswered response) {
+                responses.put(response.call(), response);
             } else if (observation instanceof RevocationSent revocation) {
                 revokers.computeIfAbsent(revocation.lease(), id -> new TreeMap<>())
                         .put(revocation.seconds(), revocation.copy());
@@ -68,8 +72,8 @@ final class AuthorFinder {
     }
 
     private void index(WriteSent write) {
-        WriteAnswered answer = answers.get(write.call());
-        for (long revision : answer == null ? List.of(0L) : answer.revisions()) {
+        WriteAnswered response = responses.get(write.call());
+        for (long revision : response == null ? List.of(0L) : response.revisions()) {
             if (revision == 0) {
                 withoutRevision.put(write.seconds(), write);
             } else {
@@ -105,12 +109,17 @@ final class AuthorFinder {
 
     private Author author(WriteSent write, Change change) {
         Call call = write.call();
-        WriteAnswered answer = answers.get(call);
+        WriteAnswered response = responses.get(call);
         return new Author(
-                call.copy(),
-                answer != null && answer.delivered(),
-                answer != null && answer.revisions().contains(change.revision()),
+                call,
+                response != null && response.delivered(),
+                response != null && response.revisions().contains(change.revision()),
                 write.atomicPuts().stream().anyMatch(keys -> keys.contains(change.key())));
+    }
+
+    /** Returns whether a member has reported a success of this call, even if the copy did not get that response. */
+    boolean hasResponse(Call call) {
+        return responses.containsKey(call);
     }
 
     /** Returns the lease to which this put has attached its key. */

@@ -3,6 +3,7 @@ package io.lockstep.jepsen.timeline;
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * A key or a value of the user's, in bounded memory.
@@ -13,6 +14,7 @@ import java.util.Locale;
 public record Bytes(String start, int size, int hash) {
     private static final int MAX_KEPT_BYTES = 160;
     private static final int MAX_SHOWN_CHARS = 48;
+    private static final Pattern NUMBER = Pattern.compile("\\p{XDigit}{8,}|\\d+");
 
     public static Bytes of(ByteString bytes) {
         ByteString start = bytes.substring(0, Math.min(bytes.size(), MAX_KEPT_BYTES));
@@ -21,6 +23,24 @@ public record Bytes(String start, int size, int hash) {
 
     String text() {
         return new String(start.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    /** Keys are of one family if they differ only in their numbers. */
+    String family() {
+        return withoutNumbers(start);
+    }
+
+    static String withoutNumbers(String text) {
+        return NUMBER.matcher(text).replaceAll("#");
+    }
+
+    String lastPart() {
+        return start.substring(start.lastIndexOf('/') + 1);
+    }
+
+    /** Returns the words that follow a key with this value. */
+    String asValue() {
+        return size == 0 ? "" : " = " + quoted();
     }
 
     /** Returns one short line in backticks, with escapes for whatever a terminal would not show as text. */

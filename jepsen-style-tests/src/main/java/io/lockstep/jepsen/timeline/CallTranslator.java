@@ -8,6 +8,7 @@ import io.lockstep.api.CompactionResponse;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.LeaseGrantResponse;
+import io.lockstep.api.LeaseKeepAliveRequest;
 import io.lockstep.api.LeaseKeepAliveResponse;
 import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.LeaseRevokeResponse;
@@ -34,10 +35,13 @@ import io.lockstep.api.lock.UnlockResponse;
 import io.lockstep.harness.network.CallMessage;
 import io.lockstep.jepsen.timeline.Observation.Call;
 import io.lockstep.jepsen.timeline.Observation.Compaction;
+import io.lockstep.jepsen.timeline.Observation.ConditionHeld;
 import io.lockstep.jepsen.timeline.Observation.LeaseGranted;
 import io.lockstep.jepsen.timeline.Observation.Read;
 import io.lockstep.jepsen.timeline.Observation.RenewalRefused;
+import io.lockstep.jepsen.timeline.Observation.RenewalSent;
 import io.lockstep.jepsen.timeline.Observation.RevocationSent;
+import io.lockstep.jepsen.timeline.Observation.TxnRefused;
 import io.lockstep.jepsen.timeline.Observation.WatchCompacted;
 import io.lockstep.jepsen.timeline.Observation.WatchCreated;
 import io.lockstep.jepsen.timeline.Observation.WatchDelivered;
@@ -51,12 +55,17 @@ import io.lockstep.proto.write.Write;
 import io.lockstep.proto.write.WriteResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Reduces a request or an answer of a copy to the few facts that the timeline needs. */
+/** Reduces a request or a response of a copy to the few facts that the timeline needs. */
 public final class CallTranslator {
     /** A request with more keys counts as one that may change any key. */
     private static final int MAX_KEYS = 8;
+
+    /** Of the refused transactions that are nested in one, only this many get a row. */
+    private static final int MAX_REFUSALS = 8;
 
     private final Call call;
     private final double seconds;
@@ -65,6 +74,8 @@ public final class CallTranslator {
     private final List<KeyRange> deletions = new ArrayList<>();
     private final List<KeyRange> atomicPuts = new ArrayList<>();
 
+    private record ExecutedTxn(TxnRequest request, TxnResponse response, long revision) {}
+
     private CallTranslator(Call call, double seconds) {
         this.call = call;
         this.seconds = seconds;
@@ -72,14 +83,15 @@ public final class CallTranslator {
 
     public static List<Observation> translate(CallMessage message, int copy, double seconds) {
         CallTranslator translator = new CallTranslator(new Call(copy, message.sentNanos()), seconds);
-        Message answer = message.answer();
-        if (answer == null) {
+        Message response = message.response();
+        if (response == null) {
             translator.request(message.request());
             translator.writeSent();
         } else {
-            translator.writeAnswered(message.request(), answer, message.delivered());
+            translator.writeAnswered(message.request(), response, message.delivered());
+            forEachTxn(message.request(), response, txn -> translator.condition(txn, message.delivered()));
             if (message.delivered()) {
-                translator.delivered(message.request(), answer);
+                translator.delivered(message.request(), response);
             }
         }
         return translator.observations;
@@ -105,6 +117,8 @@ public final class CallTranslator {
             deletions.add(KeyRange.of(resign.getLeader().getKey()));
         } else if (request instanceof LeaseRevokeRequest revoke && revoke.getID() != 0) {
             observations.add(new RevocationSent(seconds, call.copy(), revoke.getID()));
+        } else if (request instanceof LeaseKeepAliveRequest renewal) {
+            observations.add(new RenewalSent(seconds, renewal.getID()));
         } else if (request instanceof TxnRequest || request instanceof BatchRequest) {
             if (request.getSerializedSize() == 0) {
                 puts.add(KeyRange.ALL);
@@ -170,15 +184,15 @@ public final class CallTranslator {
         return keys.size() > MAX_KEYS ? List.of(KeyRange.ALL) : List.copyOf(keys);
     }
 
-    private void writeAnswered(Message request, Message answer, boolean delivered) {
+    private void writeAnswered(Message request, Message response, boolean delivered) {
         List<Long> revisions = new ArrayList<>();
-        boolean mayChangeNothing = answer instanceof TxnResponse
-                || answer instanceof DeleteRangeResponse
-                || answer instanceof BatchResponse
-                || answer instanceof AddResponse;
-        if (mayChangeNothing && answer.getSerializedSize() == 0) {
-            revisions.add(0L); // The answer was not decoded.
-        } else if (answer instanceof BatchResponse batch) {
+        boolean mayChangeNothing = response instanceof TxnResponse
+                || response instanceof DeleteRangeResponse
+                || response instanceof BatchResponse
+                || response instanceof AddResponse;
+        if (mayChangeNothing && response.getSerializedSize() == 0) {
+            revisions.add(0L); // The response was not decoded.
+        } else if (response instanceof BatchResponse batch) {
             for (WriteResult result : batch.getResultsList()) {
                 if (changesKeys(result)) {
                     revisions.add(result.getRevision());
@@ -187,59 +201,91 @@ public final class CallTranslator {
                             new LeaseGranted(seconds, result.getLeaseGrant().getID()));
                 }
             }
-        } else if (answer instanceof LeaseGrantResponse grant) {
+        } else if (response instanceof LeaseGrantResponse grant) {
             observations.add(new LeaseGranted(seconds, grant.getID()));
-        } else if (answer instanceof LeaseRevokeResponse && request.getSerializedSize() == 0) {
+        } else if (response instanceof LeaseRevokeResponse && request.getSerializedSize() == 0) {
             // The store refuses to revoke the lease 0, so this request was not decoded.
             observations.add(new RevocationSent(seconds, call.copy(), 0));
-        } else if (answer instanceof CompactionResponse && request instanceof CompactionRequest compaction) {
+        } else if (response instanceof CompactionResponse && request instanceof CompactionRequest compaction) {
             observations.add(new Compaction(seconds, compaction.getRevision()));
-        } else if (answer instanceof LockResponse || answer instanceof CampaignResponse) {
+        } else if (response instanceof LockResponse || response instanceof CampaignResponse) {
             revisions.add(0L); // The header is from the end of the wait, and not from the put.
-        } else if (changesKeys(answer)) {
-            revisions.add(revision(answer));
+        } else if (changesKeys(response)) {
+            revisions.add(revision(response));
         }
         if (mayChangeNothing || !revisions.isEmpty()) {
             observations.add(new WriteAnswered(seconds, call, List.copyOf(revisions), delivered));
         }
     }
 
-    private static boolean changesKeys(Message answer) {
-        if (answer instanceof DeleteRangeResponse delete) {
+    private static boolean changesKeys(Message response) {
+        if (response instanceof DeleteRangeResponse delete) {
             return delete.getDeleted() > 0;
         }
-        if (answer instanceof AddResponse add) {
+        if (response instanceof AddResponse add) {
             return add.getAdded();
         }
-        if (answer instanceof TxnResponse || answer instanceof ResponseOp || answer instanceof WriteResult) {
-            return parts(answer).stream().anyMatch(CallTranslator::changesKeys);
+        if (response instanceof TxnResponse || response instanceof ResponseOp || response instanceof WriteResult) {
+            return parts(response).stream().anyMatch(CallTranslator::changesKeys);
         }
-        return answer instanceof PutResponse
-                || answer instanceof UnlockResponse
-                || answer instanceof ResignResponse
-                || answer instanceof ProclaimResponse;
+        return response instanceof PutResponse
+                || response instanceof UnlockResponse
+                || response instanceof ResignResponse
+                || response instanceof ProclaimResponse;
     }
 
-    private static long revision(Message answer) {
-        FieldDescriptor header = answer.getDescriptorForType().findFieldByName("header");
-        return header == null ? 0 : ((ResponseHeader) answer.getField(header)).getRevision();
+    private static long revision(Message response) {
+        FieldDescriptor header = response.getDescriptorForType().findFieldByName("header");
+        return header == null ? 0 : ((ResponseHeader) response.getField(header)).getRevision();
     }
 
-    private void delivered(Message request, Message answer) {
-        if (request instanceof RangeRequest range) {
-            read(range, revision(answer), false);
-        } else if (request instanceof TxnRequest txn && answer instanceof TxnResponse result) {
-            reads(txn, result, revision(result));
-        } else if (request instanceof BatchRequest batch && answer instanceof BatchResponse results) {
+    /** A response that was not decoded has no header, and says nothing about its transaction. */
+    private static void forEachTxn(Message request, Message response, Consumer<ExecutedTxn> action) {
+        if (request instanceof TxnRequest txn && response instanceof TxnResponse result && result.hasHeader()) {
+            action.accept(new ExecutedTxn(txn, result, revision(result)));
+        } else if (request instanceof BatchRequest batch && response instanceof BatchResponse results) {
             for (int i = 0; i < Math.min(batch.getWritesCount(), results.getResultsCount()); i++) {
                 WriteResult result = results.getResults(i);
                 if (result.hasTxn()) {
-                    reads(batch.getWrites(i).getTxn(), result.getTxn(), result.getRevision());
+                    action.accept(new ExecutedTxn(batch.getWrites(i).getTxn(), result.getTxn(), result.getRevision()));
                 }
             }
-        } else if (request instanceof WatchCreateRequest watch && answer instanceof WatchResponse result) {
+        }
+    }
+
+    private void condition(ExecutedTxn txn, boolean delivered) {
+        boolean writes = changesKeys(txn.response());
+        if (writes && txn.response().getSucceeded() && txn.request().getCompareCount() > 0) {
+            observations.add(new ConditionHeld(seconds, txn.revision(), ConditionTranslator.condition(txn.request())));
+        }
+        long comparedAt = Math.max(0, txn.revision() - (writes ? 1 : 0));
+        refused(txn.request(), txn.response())
+                .limit(MAX_REFUSALS)
+                .map(ConditionTranslator::refusal)
+                .forEach(refusal ->
+                        observations.add(new TxnRefused(seconds, call.copy(), comparedAt, refusal, delivered)));
+    }
+
+    /** Returns this transaction if its condition was false, and the same for those nested in it that have run. */
+    private static Stream<TxnRequest> refused(TxnRequest txn, TxnResponse result) {
+        List<RequestOp> branch = result.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
+        return Stream.concat(
+                result.getSucceeded() || txn.getCompareCount() == 0 ? Stream.empty() : Stream.of(txn),
+                IntStream.range(0, Math.min(branch.size(), result.getResponsesCount()))
+                        .filter(i -> branch.get(i).hasRequestTxn())
+                        .boxed()
+                        .flatMap(i -> refused(
+                                branch.get(i).getRequestTxn(),
+                                result.getResponses(i).getResponseTxn())));
+    }
+
+    private void delivered(Message request, Message response) {
+        forEachTxn(request, response, txn -> reads(txn.request(), txn.response(), txn.revision()));
+        if (request instanceof RangeRequest range) {
+            read(range, revision(response), false);
+        } else if (request instanceof WatchCreateRequest watch && response instanceof WatchResponse result) {
             watch(watch, result);
-        } else if (answer instanceof LeaseKeepAliveResponse renewal && renewal.hasHeader() && renewal.getTTL() <= 0) {
+        } else if (response instanceof LeaseKeepAliveResponse renewal && renewal.hasHeader() && renewal.getTTL() <= 0) {
             observations.add(new RenewalRefused(seconds, call.copy()));
         }
     }
@@ -287,23 +333,24 @@ public final class CallTranslator {
                 beforeWrite && !ofThePast));
     }
 
-    private void watch(WatchCreateRequest request, WatchResponse answer) {
+    private void watch(WatchCreateRequest request, WatchResponse response) {
         KeyRange keys = keys(request.getKey(), request.getRangeEnd());
-        if (!answer.hasHeader() || request.getFiltersCount() > 0) {
+        if (!response.hasHeader() || request.getFiltersCount() > 0) {
             observations.add(new WatchDelivered(seconds, call.copy(), keys, 0));
             return;
         }
-        if (answer.getCreated() && request.getSerializedSize() > 0) {
+        if (response.getCreated() && request.getSerializedSize() > 0) {
             boolean fromNow = request.getStartRevision() <= 0;
-            long first = fromNow ? answer.getHeader().getRevision() + 1 : request.getStartRevision();
+            long first = fromNow ? response.getHeader().getRevision() + 1 : request.getStartRevision();
             observations.add(new WatchCreated(seconds, call.copy(), keys, first, fromNow));
         }
-        if (answer.getEventsCount() > 0) {
-            long last = answer.getEvents(answer.getEventsCount() - 1).getKv().getModRevision();
+        if (response.getEventsCount() > 0) {
+            long last =
+                    response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
             observations.add(new WatchDelivered(seconds, call.copy(), keys, last));
         }
-        if (answer.getCompactRevision() > 0) {
-            observations.add(new WatchCompacted(seconds, call.copy(), keys, answer.getCompactRevision()));
+        if (response.getCompactRevision() > 0) {
+            observations.add(new WatchCompacted(seconds, call.copy(), keys, response.getCompactRevision()));
         }
     }
 }

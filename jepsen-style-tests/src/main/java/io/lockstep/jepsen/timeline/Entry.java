@@ -2,6 +2,7 @@ package io.lockstep.jepsen.timeline;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -17,11 +18,11 @@ public record Entry(
     public static final String STORE = "store";
     public static final String FAULT = "fault";
 
-    /** Ends the row of a write whose answer was lost. */
-    static final String NO_ANSWER = "; it took effect, but the copy got no answer";
+    private static final Pattern QUOTED = Pattern.compile("`([^`]*)`( \\([\\d,]+ bytes\\))?");
 
-    /** How strongly a row points to a mistake. */
+    /** How much a row says about its keys. */
     public enum Weight {
+        READ,
         ROUTINE,
         /** A correct program meets this too, but must react to it. */
         NOTABLE,
@@ -40,8 +41,16 @@ public record Entry(
         return new Entry(seconds, STORE, text, copy, keys, Weight.ROUTINE, List.of());
     }
 
+    static Entry ofRead(double seconds, String copy, String text, Bytes key) {
+        return new Entry(seconds, STORE, text, copy, List.of(key), Weight.READ, List.of());
+    }
+
     static String nameOf(int copy) {
         return copy == 0 ? "check" : "copy " + copy;
+    }
+
+    Entry with(String more) {
+        return with(more, weight, List.of());
     }
 
     /** Returns this row with more words, and at least this weight. */
@@ -63,7 +72,28 @@ public record Entry(
     }
 
     public boolean isUnusual() {
-        return weight != Weight.ROUTINE;
+        return weight.compareTo(Weight.ROUTINE) > 0;
+    }
+
+    boolean isPrinted() {
+        return !source.equals(STORE) && !source.equals(FAULT);
+    }
+
+    /** Returns the printed line, or the keys and values of a row of the store. */
+    Stream<String> usersText() {
+        return isPrinted()
+                ? Stream.of(text)
+                : Stream.concat(
+                        keys.stream().map(Bytes::text),
+                        QUOTED.matcher(text).results().map(part -> part.group(1)));
+    }
+
+    /** Rows are of one kind if they differ only in their numbers and values. */
+    String kind() {
+        String words = isPrinted() ? text : QUOTED.matcher(text).replaceAll("");
+        return weight
+                + Bytes.withoutNumbers(words)
+                + (keys.isEmpty() ? "" : keys.getFirst().family());
     }
 
     public String format() {

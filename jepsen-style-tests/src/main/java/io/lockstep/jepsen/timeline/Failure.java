@@ -1,53 +1,38 @@
 package io.lockstep.jepsen.timeline;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The first copy that has failed, or else the check.
  *
  * @param description how it ended
- * @param lastLines what it printed last
  */
-public record Failure(String name, double seconds, String description, List<String> lastLines) {
-    /** A shorter key could match by chance, so stricter rules apply to it. */
-    private static final int MIN_KEY_CHARS = 3;
+public record Failure(String name, double seconds, String description) {
+    private static final int MAX_LINES = 20;
 
-    private static final Set<String> COMMON_WORDS = Set.of(
-            "a", "an", "as", "at", "be", "by", "do", "i", "if", "in", "is", "it", "ms", "no", "of", "ok", "on", "or",
-            "s", "so", "to", "up", "we");
-
-    /** Returns whether the last lines contain this key as a whole word. */
-    boolean names(Bytes key) {
-        String word = key.text();
-        return word.length() >= MIN_KEY_CHARS
-                ? lastLines.stream().anyMatch(line -> containsWord(line, word))
-                : lastLines.stream().anyMatch(shortKey(word).asPredicate());
+    boolean isCheck() {
+        return name.equals(Entry.nameOf(0));
     }
 
-    /** A number or a common word counts only in quotes. Others must stand alone, unlike the t of "don't". */
-    private static Pattern shortKey(String word) {
-        String quoted = "(['\"`])" + Pattern.quote(word) + "\\1";
-        String alone = "(?<![^\\s(\\[])" + Pattern.quote(word) + "(?![^\\s:=,;)\\]])";
-        boolean distinct =
-                word.chars().anyMatch(Character::isLetter) && !COMMON_WORDS.contains(word.toLowerCase(Locale.ROOT));
-        return Pattern.compile(distinct ? quoted + "|" + alone : quoted);
-    }
-
-    private static boolean containsWord(String line, String word) {
-        for (int at = line.indexOf(word); at >= 0; at = line.indexOf(word, at + 1)) {
-            if (!continuesWord(line, at - 1) && !continuesWord(line, at + word.length())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean continuesWord(String line, int at) {
-        return at >= 0
-                && at < line.length()
-                && (Character.isLetterOrDigit(line.charAt(at)) || "/-_".indexOf(line.charAt(at)) >= 0);
+    /**
+     * Returns the lines that describe the failure. A copy also prints lines about its ordinary work. So only its last
+     * line and those after its last call count, and only if it has not printed such a line before.
+     */
+    List<Entry> message(List<Entry> entries) {
+        List<Entry> lines =
+                entries.stream().filter(row -> row.source().equals(name)).toList();
+        double lastCall = entries.stream()
+                .filter(row -> !isCheck() && !row.isPrinted() && row.copy().equals(name) && row.seconds() <= seconds)
+                .mapToDouble(Entry::seconds)
+                .reduce(Double.NEGATIVE_INFINITY, Math::max);
+        long earlier = lines.stream().filter(line -> line.seconds() < lastCall).count();
+        int first = Math.max(0, Math.min((int) earlier, lines.size() - 1));
+        Set<String> ordinary = lines.stream().limit(first).map(Entry::kind).collect(Collectors.toSet());
+        return lines.stream()
+                .skip(Math.max(first, lines.size() - MAX_LINES))
+                .filter(line -> !ordinary.contains(line.kind()))
+                .toList();
     }
 }

@@ -3,9 +3,13 @@ package io.lockstep.jepsen.timeline;
 import io.lockstep.jepsen.timeline.AuthorFinder.Author;
 import io.lockstep.jepsen.timeline.AuthorFinder.Lease;
 import io.lockstep.jepsen.timeline.Entry.Weight;
+import io.lockstep.jepsen.timeline.Observation.Call;
 import io.lockstep.jepsen.timeline.Observation.Change;
+import io.lockstep.jepsen.timeline.Observation.ConditionHeld;
 import io.lockstep.jepsen.timeline.Observation.Read;
 import io.lockstep.jepsen.timeline.Observation.RenewalRefused;
+import io.lockstep.jepsen.timeline.Observation.TxnRefused;
+import io.lockstep.jepsen.timeline.Observation.WriteSent;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -18,6 +22,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Words the changes and reads of keys: who made them, and what is unusual about them. It takes them in time order. */
@@ -31,14 +36,25 @@ final class KeyNarrator {
     /** Beyond this many reads that no write has followed, the oldest is forgotten. */
     private static final int MAX_READS = 1000;
 
+    /** A serializable read is compared with this many of the changes after its revision. */
+    private static final int MAX_MISSED_CHANGES = 1000;
+
     private static final String UNKNOWN = "a client";
+    private static final String NO_RESPONSE = "the copy got no response";
 
     private final AuthorFinder authors;
     private final Map<String, Double> endSeconds;
-    private final Map<String, Double> lastLeasedPutSeconds = new HashMap<>();
+    private final Set<Bytes> expiringKeys;
+    private final Set<Call> callsWithEffect = new HashSet<>();
+    private final Map<Long, String> conditionsByRevision = new HashMap<>();
+    private final Map<CopyAndFamily, Double> lastLeasedPutSeconds = new HashMap<>();
+    private final Map<CopyAndFamily, Long> currentLeases = new HashMap<>();
+    private final NavigableMap<Long, List<Version>> versionsByRevision = new TreeMap<>();
     private final Map<Bytes, NavigableMap<Long, Version>> versions = new HashMap<>();
     private final Map<CopyAndKey, LastRead> lastReads = new LinkedHashMap<>();
-    private final Map<String, Entry> lastExpiries = new HashMap<>();
+    /** The expiry that has taken a key from each copy, until the copy puts such a key with a lease again. */
+    private final Map<String, Entry> lostKeys = new HashMap<>();
+
     /** The first copy that has put a key with each lease. */
     private final Map<Lease, String> holders = new HashMap<>();
 
@@ -48,16 +64,26 @@ final class KeyNarrator {
 
     private record CopyAndKey(String copy, Bytes key) {}
 
+    private record CopyAndFamily(String copy, String family) {}
+
     private record LastRead(long revision, Entry entry) {}
 
     /** @param endSeconds when each copy ended, by its name */
-    KeyNarrator(List<Observation> observations, Map<String, Double> endSeconds) {
+    KeyNarrator(List<Observation> observations, Set<Bytes> expiringKeys, Map<String, Double> endSeconds) {
         this.authors = new AuthorFinder(observations);
         this.endSeconds = endSeconds;
+        this.expiringKeys = expiringKeys;
         for (Observation observation : observations) {
-            if (observation instanceof Change change && change.lease() != 0) {
-                authors.candidates(change)
-                        .forEach(author -> lastLeasedPutSeconds.put(Entry.nameOf(author.copy()), change.seconds()));
+            if (observation instanceof Change change) {
+                for (Author author : authors.candidates(change)) {
+                    callsWithEffect.add(author.call());
+                    if (change.lease() != 0) {
+                        lastLeasedPutSeconds.put(
+                                new CopyAndFamily(author.name(), change.key().family()), change.seconds());
+                    }
+                }
+            } else if (observation instanceof ConditionHeld condition) {
+                conditionsByRevision.put(condition.revision(), condition.text());
             }
         }
     }
@@ -70,12 +96,14 @@ final class KeyNarrator {
     /** Forgets all keys, because they may have changed unobserved. */
     void forget() {
         versions.clear();
+        versionsByRevision.clear();
+        lostKeys.clear();
         lastReads.clear();
     }
 
     Entry change(Change change) {
         List<Author> candidates = authors.candidates(change);
-        String author = candidates.size() == 1 ? Entry.nameOf(candidates.get(0).copy()) : UNKNOWN;
+        String author = candidates.size() == 1 ? candidates.get(0).name() : UNKNOWN;
         boolean answered = candidates.size() != 1 || candidates.get(0).answered();
         Version before = versionAt(change.key(), change.revision());
         Entry entry;
@@ -86,7 +114,8 @@ final class KeyNarrator {
                 holders.putIfAbsent(authors.leaseOf(change), author);
             }
             boolean atomic = candidates.stream().anyMatch(Author::atomic);
-            entry = unlessAnswered(ifDetached(put(change, author, before, atomic), change, before), answered);
+            entry = ifDetached(put(change, author, before, atomic), change, before);
+            entry = unlessAnswered(ifAfterExpiry(entry, change), answered);
         } else if (before == null
                 || before.change().lease() == 0
                 || candidates.stream().anyMatch(Author::proven)) {
@@ -94,8 +123,11 @@ final class KeyNarrator {
         } else {
             entry = endOfLease(change, before, !candidates.isEmpty() || authors.unknownLeaseRevoked(change.seconds()));
         }
-        versions.computeIfAbsent(change.key(), key -> new TreeMap<>())
-                .put(change.revision(), new Version(change, author, answered, entry));
+        Version version = new Version(change, author, answered, entry);
+        versions.computeIfAbsent(change.key(), key -> new TreeMap<>()).put(change.revision(), version);
+        versionsByRevision
+                .computeIfAbsent(change.revision(), same -> new ArrayList<>())
+                .add(version);
         if (answered) {
             lastReads.remove(new CopyAndKey(author, change.key()));
         }
@@ -109,15 +141,32 @@ final class KeyNarrator {
     }
 
     private static Entry unlessAnswered(Entry entry, boolean answered) {
-        return answered ? entry : entry.with(Entry.NO_ANSWER, Weight.NOTABLE, List.of());
+        return answered ? entry : entry.with("; it took effect, but " + NO_RESPONSE, Weight.NOTABLE, List.of());
     }
 
     private static Entry entry(Change change, String copy, String text) {
         return Entry.ofStore(change.seconds(), copy, text, List.of(change.key()));
     }
 
-    private static String equalsValue(Change put) {
-        return put.value().size() == 0 ? "" : " = " + put.value().quoted();
+    private String condition(Change change) {
+        return conditionsByRevision.getOrDefault(change.revision(), "");
+    }
+
+    private Entry ifAfterExpiry(Entry entry, Change put) {
+        String copy = entry.copy();
+        if (put.lease() != 0) {
+            String family = put.key().family();
+            currentLeases.put(new CopyAndFamily(copy, family), put.lease());
+            lostKeys.computeIfPresent(
+                    copy, (same, lost) -> lost.keys().getFirst().family().equals(family) ? null : lost);
+        }
+        Entry expiry = lostKeys.get(copy);
+        return expiry == null
+                ? entry
+                : entry.with(
+                        "; its lease on " + expiry.keys().getFirst().quoted() + " had expired",
+                        Weight.NOTABLE,
+                        List.of(expiry));
     }
 
     private String holder(Change put) {
@@ -142,9 +191,10 @@ final class KeyNarrator {
     }
 
     private Entry put(Change change, String author, @Nullable Version before, boolean atomic) {
-        String value = equalsValue(change);
+        String value = change.value().asValue();
         String lease = withLease(change, author);
-        Entry entry = entry(change, author, author + " put " + change.key().quoted() + value + lease);
+        Entry entry =
+                entry(change, author, author + " put " + change.key().quoted() + value + lease + condition(change));
         if (before == null || before.change().deleted() || author.equals(UNKNOWN)) {
             return entry;
         }
@@ -172,7 +222,7 @@ final class KeyNarrator {
     }
 
     private Entry deletion(Change change, String author, @Nullable Version before) {
-        Entry entry = entry(change, author, author + " deleted " + change.key().quoted());
+        Entry entry = entry(change, author, author + " deleted " + change.key().quoted() + condition(change));
         if (before == null
                 || author.equals(UNKNOWN)
                 || before.author().equals(UNKNOWN)
@@ -187,7 +237,7 @@ final class KeyNarrator {
             return entry;
         }
         List<Entry> related = new ArrayList<>(List.of(before.entry()));
-        Optional.ofNullable(lastExpiries.get(author)).ifPresent(expiry -> {
+        Optional.ofNullable(lostKeys.get(author)).ifPresent(expiry -> {
             related.add(expiry);
             related.addAll(expiry.related());
         });
@@ -209,40 +259,93 @@ final class KeyNarrator {
         }
         expiredLeases.add(before.change().lease());
         double ranOn = endSeconds.getOrDefault(holder, Double.NaN) - change.seconds();
+        boolean routine = ranOn < 0 || expiringKeys.contains(change.key());
         Entry entry = entry(change, holder, "the lease of " + holder + " expired, which deleted " + key)
-                .with("", ranOn < 0 ? Weight.ROUTINE : Weight.NOTABLE, List.of(before.entry()));
-        if (ranOn > REACTION_SECONDS && lastLeasedPutSeconds.getOrDefault(holder, 0.0) <= change.seconds()) {
+                .with("", routine ? Weight.ROUTINE : Weight.NOTABLE, List.of(before.entry()));
+        if (routine) {
+            return entry;
+        }
+        CopyAndFamily held = new CopyAndFamily(holder, change.key().family());
+        if (ranOn > REACTION_SECONDS && lastLeasedPutSeconds.getOrDefault(held, 0.0) <= change.seconds()) {
             String never = String.format(
-                    Locale.ROOT, "; %s ran for another %.0f s, but never put a key with a lease again", holder, ranOn);
+                    Locale.ROOT,
+                    "; %s ran for another %.0f s, but never put such a key with a lease again",
+                    holder,
+                    ranOn);
             entry = entry.with(never, Weight.SUSPICIOUS, List.of());
         }
-        lastExpiries.put(holder, entry);
+        if (currentLeases.remove(held, before.change().lease())) {
+            lostKeys.put(holder, entry);
+        }
         return entry;
+    }
+
+    /** Words a transaction whose condition was false, with the state of the keys that it compared. */
+    Entry refused(TxnRefused txn) {
+        String copy = Entry.nameOf(txn.copy());
+        List<Bytes> compared = txn.refusal().compared();
+        List<Bytes> keys = Stream.concat(txn.refusal().unwritten().stream(), compared.stream())
+                .distinct()
+                .toList();
+        Entry entry = Entry.ofStore(
+                txn.seconds(), copy, copy + " sent " + txn.refusal().text(), keys);
+        for (Bytes key : compared) {
+            Version version = versionAt(key, txn.revision());
+            if (version != null) {
+                Change change = version.change();
+                String state =
+                        change.deleted() ? " was deleted" : change.value().asValue() + " was put";
+                entry = entry.with(
+                        "; " + key.quoted() + state + " at revision " + change.revision(),
+                        Weight.ROUTINE,
+                        List.of(version.entry()));
+            }
+        }
+        return txn.delivered() ? entry : entry.with("; " + NO_RESPONSE, Weight.NOTABLE, List.of());
+    }
+
+    /** Words a write that got an error or no response, unless a recorded change may be its work. */
+    Optional<Entry> ifFailed(WriteSent write) {
+        if (authors.hasResponse(write.call()) || callsWithEffect.contains(write.call())) {
+            return Optional.empty();
+        }
+        String copy = Entry.nameOf(write.call().copy());
+        List<Bytes> keys = Stream.concat(write.puts().stream(), write.deletions().stream())
+                .filter(KeyRange::isOneKey)
+                .map(KeyRange::key)
+                .distinct()
+                .toList();
+        return keys.stream().findFirst().map(first -> {
+            String text = copy + " tried to change " + first.quoted() + (keys.size() > 1 ? " and others" : "");
+            return Entry.ofStore(write.seconds(), copy, text, keys)
+                    .with(
+                            "; the call got an error or no response, and no such change was recorded",
+                            Weight.NOTABLE,
+                            List.of());
+        });
     }
 
     Entry read(Read read) {
         String copy = Entry.nameOf(read.copy());
         Bytes key = read.keys().key();
-        Entry entry = Entry.ofStore(
-                read.seconds(), copy, copy + " read " + read.keys().quoted(), List.of(key));
+        Entry entry =
+                Entry.ofRead(read.seconds(), copy, copy + " read " + read.keys().quoted(), key);
         if (!read.keys().isOneKey() || read.revision() == 0) {
             forgetReads(read.copy(), read.keys());
-            return entry;
+            return ifStale(entry, read);
         }
         Version seen = versionAt(key, read.revision() - (read.beforeWrite() ? 1 : 0));
         if (seen != null) {
-            String value = seen.change().deleted() ? ", which was missing" : equalsValue(seen.change());
-            entry = entry.with(value, Weight.ROUTINE, List.of());
+            String value = seen.change().deleted()
+                    ? ", which was missing"
+                    : seen.change().value().asValue();
+            entry = entry.with(value);
         }
         Version after = versionAt(key, read.revision());
         if (read.beforeWrite() && after != null && after.change().revision() == read.revision()) {
-            return entry.with(", before the same transaction changed it", Weight.ROUTINE, List.of());
+            return entry.with(", before the same transaction changed it");
         }
-        Map.Entry<Long, Version> missed =
-                versions.getOrDefault(key, Collections.emptyNavigableMap()).higherEntry(read.revision());
-        if (read.serializable() && missed != null) {
-            entry = ifStale(entry, missed.getValue());
-        }
+        entry = ifStale(entry, read);
         lastReads.put(new CopyAndKey(copy, key), new LastRead(read.revision(), entry));
         if (lastReads.size() > MAX_READS) {
             lastReads.remove(lastReads.keySet().iterator().next());
@@ -256,7 +359,20 @@ final class KeyNarrator {
         lastReads.keySet().removeIf(last -> last.copy().equals(name) && keys.contains(last.key()));
     }
 
-    private static Entry ifStale(Entry read, Version missed) {
+    private Entry ifStale(Entry entry, Read read) {
+        if (!read.serializable() || read.revision() == 0) {
+            return entry;
+        }
+        return versionsByRevision.tailMap(read.revision(), false).values().stream()
+                .flatMap(List::stream)
+                .limit(MAX_MISSED_CHANGES)
+                .filter(version -> read.keys().contains(version.change().key()))
+                .findFirst()
+                .map(missed -> withMissedChange(entry, missed))
+                .orElse(entry);
+    }
+
+    private static Entry withMissedChange(Entry read, Version missed) {
         double age = read.seconds() - missed.change().seconds();
         boolean own = missed.author().equals(read.copy()) && missed.answered();
         String words = String.format(Locale.ROOT, "; this serializable read missed a change made %.1f s earlier", age);

@@ -34,7 +34,7 @@ public sealed interface Observation {
             double seconds, Call call, List<KeyRange> puts, List<KeyRange> deletions, List<KeyRange> atomicPuts)
             implements Observation {}
 
-    /** @param revisions those that the call has made; 0 stands for one that the answer does not tell */
+    /** @param revisions those that the call has made; 0 stands for one that the response does not tell */
     record WriteAnswered(double seconds, Call call, List<Long> revisions, boolean delivered) implements Observation {}
 
     /**
@@ -44,9 +44,21 @@ public sealed interface Observation {
     record Read(double seconds, int copy, KeyRange keys, long revision, boolean serializable, boolean beforeWrite)
             implements Observation {}
 
+    /** The transaction that made this revision had a condition, which was true. */
+    record ConditionHeld(double seconds, long revision, String text) implements Observation {}
+
+    /** @param revision the one at which the condition was false, or 0 if that is unknown */
+    record TxnRefused(double seconds, int copy, long revision, Refusal refusal, boolean delivered)
+            implements Observation {}
+
+    /** @param unwritten the keys that the transaction would have written */
+    record Refusal(String text, List<Bytes> unwritten, List<Bytes> compared) {}
+
     record LeaseGranted(double seconds, long lease) implements Observation {}
 
-    /** @param lease 0 if the request was not decoded; the time is then that of its answer */
+    record RenewalSent(double seconds, long lease) implements Observation {}
+
+    /** @param lease 0 if the request was not decoded; the time is then that of its response */
     record RevocationSent(double seconds, int copy, long lease) implements Observation {}
 
     /** A member has answered a keep-alive with a TTL of 0. */
@@ -56,7 +68,7 @@ public sealed interface Observation {
     record WatchCreated(double seconds, int copy, KeyRange keys, long revision, boolean fromNow)
             implements Observation {}
 
-    /** @param revision that of the last event, or 0 if the answer could not be decoded */
+    /** @param revision that of the last event, or 0 if the response could not be decoded */
     record WatchDelivered(double seconds, int copy, KeyRange keys, long revision) implements Observation {}
 
     record WatchCompacted(double seconds, int copy, KeyRange keys, long compactRevision) implements Observation {}

@@ -6,10 +6,12 @@ import io.lockstep.jepsen.timeline.Observation.Compaction;
 import io.lockstep.jepsen.timeline.Observation.MissedChanges;
 import io.lockstep.jepsen.timeline.Observation.Read;
 import io.lockstep.jepsen.timeline.Observation.RenewalRefused;
+import io.lockstep.jepsen.timeline.Observation.TxnRefused;
 import io.lockstep.jepsen.timeline.Observation.WatchCompacted;
 import io.lockstep.jepsen.timeline.Observation.WatchCreated;
 import io.lockstep.jepsen.timeline.Observation.WatchDelivered;
 import io.lockstep.jepsen.timeline.Observation.WriteAnswered;
+import io.lockstep.jepsen.timeline.Observation.WriteSent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,14 +24,17 @@ import java.util.TreeMap;
  * What has happened in the store during a run, as rows of the timeline.
  *
  * @param expiredLeases those whose expiry has deleted a key
+ * @param expiringKeys those that the program leaves to expire
  */
-public record StoreHistory(List<Entry> entries, Set<Long> expiredLeases) {
+public record StoreHistory(List<Entry> entries, Set<Long> expiredLeases, Set<Bytes> expiringKeys) {
     /** @param endSeconds when each copy ended, by its name */
     public static StoreHistory of(List<Observation> observations, Map<String, Double> endSeconds) {
         List<Observation> ordered = withEarliestTimes(observations).stream()
-                .sorted(Comparator.comparingDouble(Observation::seconds))
+                .sorted(Comparator.comparingDouble(Observation::seconds)
+                        .thenComparing(observation -> !(observation instanceof Change)))
                 .toList();
-        KeyNarrator keys = new KeyNarrator(ordered, endSeconds);
+        Set<Bytes> expiringKeys = ExpiringKeys.of(ordered);
+        KeyNarrator keys = new KeyNarrator(ordered, expiringKeys, endSeconds);
         WatchNarrator watches = new WatchNarrator(ordered);
         List<Entry> entries = new ArrayList<>();
         for (Observation observation : ordered) {
@@ -39,6 +44,10 @@ public record StoreHistory(List<Entry> entries, Set<Long> expiredLeases) {
                 Entry entry = keys.read(read);
                 watches.read(read, entry);
                 entries.add(entry);
+            } else if (observation instanceof TxnRefused txn) {
+                entries.add(keys.refused(txn));
+            } else if (observation instanceof WriteSent write) {
+                keys.ifFailed(write).ifPresent(entries::add);
             } else if (observation instanceof RenewalRefused refusal) {
                 entries.add(keys.renewalRefused(refusal));
             } else if (observation instanceof WatchCreated creation) {
@@ -58,18 +67,22 @@ public record StoreHistory(List<Entry> entries, Set<Long> expiredLeases) {
                         notable(missed, "[some changes before revision " + missed.revision() + " were not recorded]"));
             }
         }
-        return new StoreHistory(List.copyOf(entries), Set.copyOf(keys.expiredLeases()));
+        return new StoreHistory(List.copyOf(entries), Set.copyOf(keys.expiredLeases()), expiringKeys);
     }
 
     /**
-     * The test's watch may learn of a change after the copy that made it. An answer with its revision, or with a later
-     * one, then gives a better time, and keeps the change ahead of the line that the copy prints about it.
+     * The test's watch may learn of a change after a copy does. A response with its revision, or with a later one,
+     * then gives a better time, and keeps the change ahead of the reads that saw it and the lines printed about it.
      */
     private static List<Observation> withEarliestTimes(List<Observation> observations) {
         NavigableMap<Long, Double> answered = new TreeMap<>();
         for (Observation observation : observations) {
-            if (observation instanceof WriteAnswered answer) {
-                answer.revisions().forEach(revision -> answered.merge(revision, answer.seconds(), Math::min));
+            if (observation instanceof WriteAnswered response) {
+                response.revisions().forEach(revision -> answered.merge(revision, response.seconds(), Math::min));
+            } else if (observation instanceof Read read) {
+                answered.merge(read.revision(), read.seconds(), Math::min);
+            } else if (observation instanceof TxnRefused txn) {
+                answered.merge(txn.revision(), txn.seconds(), Math::min);
             }
         }
         double earliest = Double.MAX_VALUE;

@@ -58,10 +58,10 @@ final class WatchNarrator {
                         .add(change);
             } else if (observation instanceof Read read) {
                 reads.put(read.seconds(), read);
-            } else if (observation instanceof WriteAnswered answer) {
-                answer.revisions()
+            } else if (observation instanceof WriteAnswered response) {
+                response.revisions()
                         .forEach(revision ->
-                                authorsByRevision.put(revision, answer.call().copy()));
+                                authorsByRevision.put(revision, response.call().copy()));
             }
         }
     }

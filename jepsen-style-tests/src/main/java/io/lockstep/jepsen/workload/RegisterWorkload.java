@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A stale read is easiest to detect with few clients on a key and values that never repeat. A history is expensive
  * to check if it has many operations, above all with unknown outcomes. So five threads share a key, and move on to a
  * new key after 200 operations or five unknown outcomes. For each key, three of the five threads only read, because a
- * writer blocks on a partitioned member and would miss that member's stale answers.
+ * writer blocks on a partitioned member and would miss that member's stale responses.
  */
 public final class RegisterWorkload implements Workload {
     static final String NAME = "register";

@@ -2,11 +2,11 @@ package io.lockstep.jepsen.workload;
 
 import io.lockstep.harness.cluster.SharedPrefix;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.ConflictingVersion;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -115,16 +115,16 @@ public final class SharedPrefixWorkload implements Workload {
         if (operation.outcome() != Outcome.OK) {
             return;
         }
-        Answer answer = operation.known();
-        if (!answer.rivals().isEmpty()) {
-            listedByThread.put(thread, answer.rivals());
+        Response response = operation.known();
+        if (!response.rivals().isEmpty()) {
+            listedByThread.put(thread, response.rivals());
             sawConflict = true;
         }
-        sawBound |= operation.action() instanceof Action.AskLag && answer.stalenessMillis() != Answer.UNPROVEN;
+        sawBound |= operation.action() instanceof Action.AskLag && response.stalenessMillis() != Response.UNPROVEN;
         sawConfirmation |= operation.action() instanceof Action.Replace write
                 && write.awaitsSites()
                 && !write.puts().isEmpty()
-                && answer.acknowledged().missing().isEmpty();
+                && response.acknowledged().missing().isEmpty();
     }
 
     @Override

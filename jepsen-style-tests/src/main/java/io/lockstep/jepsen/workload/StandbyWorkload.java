@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Transactions over several keys and every kind of read, on two sites of which one follows the other. All answers are
+ * Transactions over several keys and every kind of read, on two sites of which one follows the other. All responses are
  * judged as if there were one store: the revisions of both sites are the same.
  */
 public final class StandbyWorkload implements Workload {

@@ -37,7 +37,7 @@ public interface Workload {
     List<Action> finalReads();
 
     /**
-     * Runs this workload's own checkers. The general checkers, which judge all answers by their revisions, run anyway.
+     * Runs this workload's own checkers. The general checkers, which judge all responses by their revisions, run anyway.
      */
     default List<CheckResult> check(CheckerInput input) {
         return List.of();

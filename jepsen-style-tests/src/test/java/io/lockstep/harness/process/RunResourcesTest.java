@@ -1,12 +1,17 @@
 package io.lockstep.harness.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.harness.cluster.MachineCapability;
+import io.lockstep.jepsen.run.MachineRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,16 +30,67 @@ final class RunResourcesTest {
 
     @Test
     void isAbandoned_ownerRemovedTheFolderAfterItWasListed_isFalse() throws IOException {
-        assertThat(RunResources.isAbandoned(temp.resolve("440"))).isFalse();
+        assertThat(RunResources.isAbandoned(temp.resolve("440"), Set.of())).isFalse();
     }
 
     @Test
-    void isAbandoned_noOwnerNamed_isTrueOnlyForAnOldFolder() throws IOException {
-        assertThat(RunResources.isAbandoned(temp)).isFalse();
+    void isAbandoned_withADeadOwner_isTrueOnlyInTheSamePidNamespace() throws IOException {
+        RunResources run = RunResources.claim();
+        Files.copy(run.path().resolve("pid-namespace"), temp.resolve("pid-namespace"));
+        run.remove();
+        assertThat(RunResources.isAbandoned(temp, Set.of())).isFalse();
 
-        Files.setLastModifiedTime(temp, FileTime.fromMillis(0));
+        Files.writeString(temp.resolve("owner"), RunResources.self());
+        assertThat(RunResources.isAbandoned(temp, Set.of())).isFalse();
 
-        assertThat(RunResources.isAbandoned(temp)).isTrue();
+        Files.writeString(temp.resolve("owner"), DEAD_OWNER);
+        assertThat(RunResources.isAbandoned(temp, Set.of())).isTrue();
+
+        Files.writeString(temp.resolve("pid-namespace"), "that of another container");
+        assertThat(RunResources.isAbandoned(temp, Set.of(DEAD_OWNER))).isFalse();
+    }
+
+    @Test
+    void sweep_inAContainerThatSharesTheTemporaryFolder_keepsALivingRun() throws Exception {
+        MachineRequirements.require(MachineCapability.HOSTS);
+        List<String> command = new ArrayList<>(List.of("unshare", "--pid", "--fork", "--mount-proc"));
+        command.addAll(ChildJvmCommand.command(
+                "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"),
+                "-cp",
+                System.getProperty("java.class.path"),
+                OrphanedRunCleaner.class.getName()));
+        RunResources run = RunResources.claim();
+        try {
+            run.createSwitch();
+
+            assertThat(Shell.process(command).start().waitFor()).isZero();
+
+            assertThat(run.path().resolve("owner")).exists();
+            assertThat(switchOf(run)).exists();
+        } finally {
+            run.remove();
+        }
+        assertThat(switchOf(run)).doesNotExist();
+    }
+
+    @Test
+    void remove_afterARunWithAnotherTemporaryFolderTookTheNumber_keepsThatNetwork() throws IOException {
+        MachineRequirements.require(MachineCapability.HOSTS);
+        RunResources run = RunResources.claim();
+        Shell.run("ip", "netns", "add", run.namespace("sw"));
+        try {
+            assertThatThrownBy(run::createSwitch).isInstanceOf(IllegalStateException.class);
+
+            run.remove();
+
+            assertThat(switchOf(run)).exists();
+        } finally {
+            Shell.attempt("ip", "netns", "del", run.namespace("sw"));
+        }
+    }
+
+    private static Path switchOf(RunResources run) {
+        return Path.of("/run/netns", run.namespace("sw"));
     }
 
     @Test

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.harness.cluster.ProcessLifetime;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
-import io.lockstep.jepsen.history.Answer.Acknowledged;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
+import io.lockstep.jepsen.history.Response.Acknowledged;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,25 +26,25 @@ class AckCheckerTest {
     private long restartedNanos = 0;
     private long removedNanos = ProcessLifetime.NEVER;
 
-    private void add(Action action, Answer answer, long invoked, long returned) {
+    private void add(Action action, Response response, long invoked, long returned) {
         int index = history.size();
-        history.add(new Operation(index, index, NODE, action, invoked, returned, Outcome.OK, answer, null));
+        history.add(new Operation(index, index, NODE, action, invoked, returned, Outcome.OK, response, null));
     }
 
     private void write(String key, Ack ack, long revision, Acknowledged how, long invoked, long returned) {
-        Answer answer = new Answer(revision, true, List.of(), Answer.UNPROVEN, how);
-        add(new Action.Write(key, "v." + key, ack), answer, invoked, returned);
+        Response response = new Response(revision, true, List.of(), Response.UNPROVEN, how);
+        add(new Action.Write(key, "v." + key, ack), response, invoked, returned);
     }
 
     private void staleRead(long revision, long invoked) {
-        add(new Action.Read("other", Consistency.STALE), new Answer(revision, true, List.of()), invoked, invoked + 1);
+        add(new Action.Read("other", Consistency.STALE), new Response(revision, true, List.of()), invoked, invoked + 1);
     }
 
     private void finalScan(String... keys) {
         List<KeyVersion> found = Stream.of(keys)
                 .map(key -> new KeyVersion(key, "v." + key, 2, 2, 1))
                 .toList();
-        add(new Action.Scan("", Consistency.LINEARIZABLE), new Answer(99, true, found), 1_000, 1_001);
+        add(new Action.Scan("", Consistency.LINEARIZABLE), new Response(99, true, found), 1_000, 1_001);
     }
 
     private void writeThatALaterStaleReadLacks() {
@@ -75,7 +75,7 @@ class AckCheckerTest {
     @Test
     void check_staleReadOfTheKeyUnderANewRevision_mustFindIt() {
         write("a", Ack.ALL, 5, Acknowledged.COMMITTED, 10, 20);
-        add(new Action.Read("a", Consistency.STALE), new Answer(6, true, List.of()), 25, 26);
+        add(new Action.Read("a", Consistency.STALE), new Response(6, true, List.of()), 25, 26);
         finalScan("a");
         assertThat(check().problems()).singleElement().asString().contains("does not find");
     }
@@ -165,7 +165,7 @@ class AckCheckerTest {
 
     @Test
     void check_writeThatOnlyAnEarlierScanLacks_isNotLost() {
-        add(new Action.Scan("", Consistency.LINEARIZABLE), new Answer(4, true, List.of()), 5, 6);
+        add(new Action.Scan("", Consistency.LINEARIZABLE), new Response(4, true, List.of()), 5, 6);
         write("a", Ack.QUORUM, 5, Acknowledged.COMMITTED, 10, 20);
         finalScan("a");
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
@@ -175,7 +175,7 @@ class AckCheckerTest {
     void check_memberStartedAsTheWriteWasSent_mayLackIt() {
         restartedNanos = 10;
         write("a", Ack.ALL, 5, Acknowledged.COMMITTED, 10, 20);
-        add(new Action.Read("a", Consistency.STALE), new Answer(4, true, List.of()), 25, 26);
+        add(new Action.Read("a", Consistency.STALE), new Response(4, true, List.of()), 25, 26);
         finalScan("a");
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
     }

@@ -3,9 +3,9 @@ package io.lockstep.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +27,7 @@ final class CompactionCheckerTest {
                 nanos,
                 nanos + 10,
                 error == null ? Outcome.OK : Outcome.FAIL,
-                error == null ? new Answer(50, true, List.of()) : null,
+                error == null ? new Response(50, true, List.of()) : null,
                 error));
     }
 

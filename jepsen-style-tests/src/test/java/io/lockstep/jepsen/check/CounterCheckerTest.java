@@ -13,7 +13,7 @@ final class CounterCheckerTest {
         return new TimedCall<>(new CounterChecker.Add(amount), invoked, returned, "add " + amount);
     }
 
-    /** Begins as the answer to the 4 arrives, and has ended as the 16 is sent. */
+    /** Begins as the response to the 4 arrives, and has ended as the 16 is sent. */
     private static CheckResult checkRead(long value) {
         TimedCall<Use> read = new TimedCall<>(new CounterChecker.Read(value), 40, 50, "read");
         return CounterChecker.check(List.of(

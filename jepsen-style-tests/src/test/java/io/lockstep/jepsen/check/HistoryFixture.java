@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.check;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ final class HistoryFixture {
     /** @param unanswered the effect takes place, and the client never hears of it */
     Operation run(Action action, int before, int after, boolean unanswered) {
         int index = history.size();
-        Answer answer = apply(action);
+        Response response = apply(action);
         long atNanos = 1_000 + 10L * index;
         Operation operation = new Operation(
                 index,
@@ -67,7 +67,7 @@ final class HistoryFixture {
                 atNanos - before,
                 atNanos + after,
                 unanswered ? Outcome.UNKNOWN : Outcome.OK,
-                unanswered ? null : answer,
+                unanswered ? null : response,
                 unanswered ? "deadline" : null);
         history.add(operation);
         return operation;
@@ -77,38 +77,38 @@ final class HistoryFixture {
         return run(action, 1, 1, false);
     }
 
-    private Answer apply(Action action) {
+    private Response apply(Action action) {
         KeyVersion old = state.get(action.key());
         if (!action.puts().isEmpty()) {
             boolean asExpected = action.conditions().entrySet().stream()
                     .allMatch(entry -> entry.getValue().equals(Optional.ofNullable(current(entry.getKey()))));
             if (asExpected) {
                 put(action.puts());
-                return new Answer(revision, true, List.of());
+                return new Response(revision, true, List.of());
             }
             Set<String> keys = action instanceof Action.Transact transact ? transact.keys() : Set.of(action.key());
-            return new Answer(
+            return new Response(
                     revision,
                     false,
                     keys.stream().map(state::get).filter(Objects::nonNull).toList());
         }
         if (action instanceof Action.Delete delete) {
             if (old == null) {
-                return new Answer(revision, false, List.of());
+                return new Response(revision, false, List.of());
             }
             state.remove(delete.key());
             changes.add(new EventLog.Change(++revision, delete.key(), null));
-            return new Answer(revision, true, List.of());
+            return new Response(revision, true, List.of());
         }
         if (action instanceof Action.Scan scan) {
-            return new Answer(
+            return new Response(
                     revision,
                     true,
                     state.values().stream()
                             .filter(version -> version.key().startsWith(scan.key()))
                             .toList());
         }
-        return new Answer(revision, true, old == null ? List.of() : List.of(old));
+        return new Response(revision, true, old == null ? List.of() : List.of(old));
     }
 
     private void put(Map<String, String> puts) {
@@ -131,8 +131,8 @@ final class HistoryFixture {
         return RevisionOrderChecker.check(history, log(), 0);
     }
 
-    /** Replaces the answer of an operation. */
-    void answer(int index, Answer answer) {
+    /** Replaces the response of an operation. */
+    void answer(int index, Response response) {
         Operation was = history.get(index);
         history.set(
                 index,
@@ -144,7 +144,7 @@ final class HistoryFixture {
                         was.invokedNanos(),
                         was.returnedNanos(),
                         Outcome.OK,
-                        answer,
+                        response,
                         null));
     }
 

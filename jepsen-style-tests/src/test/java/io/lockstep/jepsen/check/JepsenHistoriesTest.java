@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.check.CallPairer.Line;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -91,7 +91,7 @@ final class JepsenHistoriesTest {
                     began.get(line.process()),
                     at,
                     ok ? Outcome.OK : Outcome.UNKNOWN,
-                    ok ? new Answer(1, true, found) : null,
+                    ok ? new Response(1, true, found) : null,
                     ok ? null : line.type()));
         }
         assertThat(SetChecker.check(history, "s/", 0).problems()).isEmpty();

@@ -3,8 +3,8 @@ package io.lockstep.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 final class RegisterCheckerTest {
     private static final Action READ = new Action.Read("k", Consistency.LINEARIZABLE);
-    private static final Answer DONE = new Answer(3, true, List.of());
-    private static final Answer REFUSED = new Answer(2, false, List.of());
+    private static final Response DONE = new Response(3, true, List.of());
+    private static final Response REFUSED = new Response(2, false, List.of());
 
     private final HistoryFixture store = new HistoryFixture();
 
@@ -42,10 +42,10 @@ final class RegisterCheckerTest {
 
     @ParameterizedTest
     @MethodSource("lies")
-    void check_answerThatTheKeyCannotHaveGiven_isInvalid(Action action, Answer answer) {
+    void check_responseThatTheKeyCannotHaveGiven_isInvalid(Action action, Response response) {
         store.run(new Action.Write("k", "1"));
         store.run(action);
-        store.answer(1, answer);
+        store.answer(1, response);
         assertThat(check(Duration.ofMinutes(1)).problems())
                 .singleElement()
                 .asString()

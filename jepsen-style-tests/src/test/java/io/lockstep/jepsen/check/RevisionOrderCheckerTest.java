@@ -3,11 +3,11 @@ package io.lockstep.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -38,7 +38,7 @@ final class RevisionOrderCheckerTest {
 
     /** A read answered with an older state: the certificate must object if it says the old revision or the new one. */
     @Test
-    void certificate_oneStaleAnswerInRandomHistories_isFound() {
+    void certificate_oneStaleResponseInRandomHistories_isFound() {
         int spoilt = 0;
         for (long seed = 0; seed < 300; seed++) {
             HistoryFixture store = HistoryFixture.random(seed, 60);
@@ -52,7 +52,7 @@ final class RevisionOrderCheckerTest {
             List<KeyVersion> then =
                     store.log().stateAt(read.action().key(), old).stream().toList();
             if (!then.equals(read.known().versions())) {
-                store.answer(index, new Answer(read.known().revision(), true, then));
+                store.answer(index, new Response(read.known().revision(), true, then));
                 assertThat(store.certificate().verdict()).as("seed %d", seed).isEqualTo(Verdict.INVALID);
                 spoilt++;
             }
@@ -65,7 +65,8 @@ final class RevisionOrderCheckerTest {
         Operation before = store.run(new Action.Write("k", "1"));
         store.run(new Action.Write("k", "2"));
         store.run(READ);
-        store.answer(2, new Answer(before.known().revision(), true, store.log().scanAt("k", 2)));
+        store.answer(
+                2, new Response(before.known().revision(), true, store.log().scanAt("k", 2)));
         assertProblem("stale: revision 3 was answered before");
     }
 
@@ -74,10 +75,10 @@ final class RevisionOrderCheckerTest {
         store.run(new Action.Write("k", "1"));
         store.run(new Action.Write("k", "2"));
         store.run(new Action.Read("k", Consistency.STALE));
-        store.answer(2, new Answer(2, true, store.log().scanAt("k", 2)));
+        store.answer(2, new Response(2, true, store.log().scanAt("k", 2)));
         assertThat(store.certificate().verdict()).isEqualTo(Verdict.VALID);
-        store.answer(2, new Answer(3, true, store.log().scanAt("k", 2)));
-        assertProblem("the answer differs");
+        store.answer(2, new Response(3, true, store.log().scanAt("k", 2)));
+        assertProblem("the response differs");
     }
 
     @Test
@@ -111,7 +112,7 @@ final class RevisionOrderCheckerTest {
         store.run(READ);
         store.run(new Action.Write("k", "3"));
         store.outcome(3, Outcome.UNKNOWN);
-        store.answer(2, new Answer(4, true, store.log().scanAt("k", 4)));
+        store.answer(2, new Response(4, true, store.log().scanAt("k", 4)));
         assertProblem("a write at revision 4, but 4 was answered before it began");
     }
 
@@ -127,7 +128,7 @@ final class RevisionOrderCheckerTest {
     void certificate_revisionGivenTwice_isFound() {
         store.run(new Action.Write("k", "1"));
         store.run(new Action.Write("k", "2"));
-        store.answer(1, new Answer(2, true, List.of()));
+        store.answer(1, new Response(2, true, List.of()));
         assertProblem("revision 2 was given twice");
     }
 
@@ -165,7 +166,7 @@ final class RevisionOrderCheckerTest {
                         swap.invokedNanos(),
                         swap.returnedNanos(),
                         Outcome.OK,
-                        swap.answer(),
+                        swap.response(),
                         null));
         assertProblem("a transaction took effect, but k held 1");
     }
@@ -176,7 +177,7 @@ final class RevisionOrderCheckerTest {
         store.run(new Action.CompareAndSet("k", "1", "2"));
         store.changes.remove(1);
         store.revision = 2;
-        store.answer(1, new Answer(2, false, store.log().scanAt("k", 2)));
+        store.answer(1, new Response(2, false, store.log().scanAt("k", 2)));
         assertProblem("a transaction failed although its conditions held");
     }
 
@@ -185,10 +186,10 @@ final class RevisionOrderCheckerTest {
         store.run(new Action.Write("k", "1"));
         store.run(new Action.Write("k", "2"));
         store.run(new Action.ReadAt("k", 2));
-        store.answer(2, new Answer(3, true, store.log().scanAt("k", 2)));
+        store.answer(2, new Response(3, true, store.log().scanAt("k", 2)));
         assertThat(store.certificate().verdict()).isEqualTo(Verdict.VALID);
-        store.answer(2, new Answer(3, true, store.log().scanAt("k", 3)));
-        assertProblem("at revision 2 the answer differs");
+        store.answer(2, new Response(3, true, store.log().scanAt("k", 3)));
+        assertProblem("at revision 2 the response differs");
     }
 
     @Test
@@ -196,7 +197,7 @@ final class RevisionOrderCheckerTest {
         store.run(new Action.Write("k", "1"));
         store.run(new Action.Write("k", "2"));
         store.run(new Action.ReadAt("k", 2));
-        store.answer(2, new Answer(2, true, store.log().scanAt("k", 2)));
+        store.answer(2, new Response(2, true, store.log().scanAt("k", 2)));
         assertProblem("stale: revision 3 was answered before");
     }
 
@@ -255,13 +256,13 @@ final class RevisionOrderCheckerTest {
         store.run(new Action.Write("k1", "1"));
         store.run(new Action.Write("k2", "2"));
         store.run(new Action.Scan("k", Consistency.LINEARIZABLE));
-        store.answer(3, new Answer(4, true, store.log().scanAt("k", 3)));
+        store.answer(3, new Response(4, true, store.log().scanAt("k", 3)));
         CheckResult result = store.certificate();
         assertThat(result.summary()).endsWith(": 4 operations against 3 revisions");
         assertThat(result.problems())
                 .singleElement()
                 .asString()
-                .startsWith("at revision 4 the answer differs, expected 3 keys, got [KeyVersion[key=k0, ")
+                .startsWith("at revision 4 the response differs, expected 3 keys, got [KeyVersion[key=k0, ")
                 .contains("]: #3 process 3 on n1 ");
     }
 
@@ -272,7 +273,7 @@ final class RevisionOrderCheckerTest {
         store.run(new Action.Write("k", "2"));
         store.run(READ);
         store.run(READ, 19, 1, false);
-        store.answer(3, new Answer(2, true, store.log().scanAt("k", 2)));
+        store.answer(3, new Response(2, true, store.log().scanAt("k", 2)));
         assertThat(store.certificate().problems()).isEmpty();
     }
 
@@ -298,7 +299,7 @@ final class RevisionOrderCheckerTest {
         store.run(READ, 1, 100, false);
         store.run(new Action.Write("k", "1"));
         store.run(READ);
-        store.answer(2, new Answer(1, true, List.of()));
+        store.answer(2, new Response(1, true, List.of()));
         assertProblem("stale: revision 2 was answered before");
     }
 

@@ -3,11 +3,11 @@ package io.lockstep.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -17,15 +17,15 @@ import org.junit.jupiter.api.Test;
 class SessionCheckerTest {
     private final List<Operation> history = new ArrayList<>();
 
-    private void add(int session, Action action, Answer answer) {
+    private void add(int session, Action action, Response response) {
         int index = history.size();
-        Outcome outcome = answer == null ? Outcome.UNKNOWN : Outcome.OK;
-        String error = answer == null ? "deadline" : null;
-        history.add(new Operation(index, session, 1 + index % 3, action, index, index + 1, outcome, answer, error));
+        Outcome outcome = response == null ? Outcome.UNKNOWN : Outcome.OK;
+        String error = response == null ? "deadline" : null;
+        history.add(new Operation(index, session, 1 + index % 3, action, index, index + 1, outcome, response, error));
     }
 
     private void write(int session, String value, long revision) {
-        add(session, new Action.Write("k", value), new Answer(revision, true, List.of()));
+        add(session, new Action.Write("k", value), new Response(revision, true, List.of()));
     }
 
     private void writeUnknown(int session, String value) {
@@ -34,7 +34,7 @@ class SessionCheckerTest {
 
     private void read(int session, String value, long headerRevision) {
         List<KeyVersion> found = value == null ? List.of() : List.of(new KeyVersion("k", value, 2, 2, 1));
-        add(session, new Action.Read("k", Consistency.SESSION), new Answer(headerRevision, true, found));
+        add(session, new Action.Read("k", Consistency.SESSION), new Response(headerRevision, true, found));
     }
 
     private CheckResult check() {

@@ -3,10 +3,10 @@ package io.lockstep.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,7 +37,7 @@ final class SetCheckerTest {
         for (String key : keys) {
             versions.add(new KeyVersion(key, "", 2, 2, 1));
         }
-        store.answer(index, new Answer(3, true, versions));
+        store.answer(index, new Response(3, true, versions));
     }
 
     @Test

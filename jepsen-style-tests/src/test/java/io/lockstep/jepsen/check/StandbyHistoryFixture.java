@@ -1,12 +1,12 @@
 package io.lockstep.jepsen.check;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.history.Promotion;
+import io.lockstep.jepsen.history.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ final class StandbyHistoryFixture {
             puts.put(key, "v" + revision);
         }
         Action action = new Action.Transact(Map.of(), puts);
-        return add(node, action, Outcome.OK, new Answer(revision, true, List.of()));
+        return add(node, action, Outcome.OK, new Response(revision, true, List.of()));
     }
 
     StandbyHistoryFixture unanswered(int node, String key, String value) {
@@ -42,7 +42,7 @@ final class StandbyHistoryFixture {
     }
 
     StandbyHistoryFixture scan(int node, Consistency consistency, long revision, KeyVersion... found) {
-        return add(node, new Action.Scan("k", consistency), Outcome.OK, new Answer(revision, true, List.of(found)));
+        return add(node, new Action.Scan("k", consistency), Outcome.OK, new Response(revision, true, List.of(found)));
     }
 
     StandbyHistoryFixture staleRead(int node, long revision, long stalenessMillis) {
@@ -50,13 +50,13 @@ final class StandbyHistoryFixture {
                 node,
                 new Action.Read("none", Consistency.STALE),
                 Outcome.OK,
-                new Answer(revision, true, List.of(), stalenessMillis));
+                new Response(revision, true, List.of(), stalenessMillis));
     }
 
-    private StandbyHistoryFixture add(int node, Action action, Outcome outcome, Answer answer) {
+    private StandbyHistoryFixture add(int node, Action action, Outcome outcome, Response response) {
         int index = history.size();
-        String error = answer == null ? "deadline" : null;
-        history.add(new Operation(index, index, node, action, now() + 1, now() + 2, outcome, answer, error));
+        String error = response == null ? "deadline" : null;
+        history.add(new Operation(index, index, node, action, now() + 1, now() + 2, outcome, response, error));
         return this;
     }
 

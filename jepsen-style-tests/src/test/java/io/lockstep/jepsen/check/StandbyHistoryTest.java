@@ -30,7 +30,7 @@ final class StandbyHistoryTest {
     @Test
     void standby_showsHalfOfATransaction_isInvalid() {
         sites.kept(2, "k1", "k2").write(A, 2, "k1", "k2").scan(B, Consistency.STALE, 2, created("k1", 2));
-        assertThat(certificate(2).problems()).singleElement().asString().contains("the answer differs");
+        assertThat(certificate(2).problems()).singleElement().asString().contains("the response differs");
     }
 
     @Test

@@ -13,14 +13,14 @@ final class TrueStalenessTest {
     }
 
     @Test
-    void nanos_answerWithEveryWrite_is0() {
+    void nanos_responseWithEveryWrite_is0() {
         TrueStaleness staleness = new TrueStaleness(Stream.of(write(7, 10)));
         assertThat(staleness.nanos(7, 500)).isZero();
         assertThat(staleness.missingFrom(7)).isZero();
     }
 
     @Test
-    void nanos_answerThatLacksWrites_isTheAgeOfTheOldestOne() {
+    void nanos_responseThatLacksWrites_isTheAgeOfTheOldestOne() {
         TrueStaleness staleness = new TrueStaleness(Stream.of(write(7, 10), write(8, 100), write(9, 400)));
         assertThat(staleness.nanos(7, 500)).isEqualTo(400);
         assertThat(staleness.missingFrom(7)).isEqualTo(8);

@@ -70,7 +70,7 @@ final class ErrorClassifierTest {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(new KVGrpc.KVImplBase() {
                     @Override
-                    public void put(PutRequest request, StreamObserver<PutResponse> answer) {
+                    public void put(PutRequest request, StreamObserver<PutResponse> response) {
                         arrived.countDown();
                     }
                 })
@@ -95,11 +95,11 @@ final class ErrorClassifierTest {
     }
 
     @Test
-    void write_withoutAnAnswerInTime_isUnknown() throws Exception {
+    void write_withoutAResponseInTime_isUnknown() throws Exception {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(new KVGrpc.KVImplBase() {
                     @Override
-                    public void put(PutRequest request, StreamObserver<PutResponse> answer) {
+                    public void put(PutRequest request, StreamObserver<PutResponse> response) {
                         // never answers
                     }
                 })

@@ -123,7 +123,7 @@ class WatchCheckerTest {
     }
 
     @Test
-    void check_serverThatForgetsTheFirstValueBefore_isExcusedForTheFirstAnswerAlone() {
+    void check_serverThatForgetsTheFirstValueBefore_isExcusedForTheFirstResponseAlone() {
         CheckerTolerances forgetful = TestTolerances.of(List.of(), false, 0, List.of());
         WatchMessage.Events first = events(3, seen(BOTH_A, null), seen(BOTH_B, null));
         WatchMessage.Events last = events(5, seen(DELETE_A, null));

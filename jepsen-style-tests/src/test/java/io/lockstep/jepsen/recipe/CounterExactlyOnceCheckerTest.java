@@ -38,14 +38,14 @@ final class CounterExactlyOnceCheckerTest {
     void check_oneMadeTwice_isInvalid() {
         call(3, Outcome.OK, 6);
         call(0, Outcome.OK, 6);
-        assertThat(problems()).anyMatch(problem -> problem.startsWith("3 was added for which nobody got an answer"));
+        assertThat(problems()).anyMatch(problem -> problem.startsWith("3 was added for which nobody got a response"));
     }
 
     @Test
-    void check_lastOneMadeTwiceAfterItsAnswer_isInvalid() {
+    void check_lastOneMadeTwiceAfterItsResponse_isInvalid() {
         call(3, Outcome.OK, 3);
         call(0, Outcome.OK, 6);
-        assertThat(problems()).anyMatch(problem -> problem.startsWith("3 was added for which nobody got an answer"));
+        assertThat(problems()).anyMatch(problem -> problem.startsWith("3 was added for which nobody got a response"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.harness.process.ChildJvmCommand;
 import io.lockstep.harness.process.ThreadPerTaskExecutor;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.nemesis.FaultKind;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,7 @@ final class ClassicMistakesTest {
 
     /** A cluster of one saves CPU time. */
     @Test
-    void payment_whoseAnswerIsLost_isMadeTwiceUnlessFixed() {
+    void payment_whoseResponseIsLost_isMadeTwiceUnlessFixed() {
         assertOnlyNaiveFails(ProgramRunTest.options(folder, "lost-answer", 300, 1), "payments.sh", 1, 8);
     }
 
@@ -46,7 +48,7 @@ final class ClassicMistakesTest {
         "queue.sh, 1, 40",
         "cache.sh, 2, 0",
         "unlock.sh, 2, 0",
-        "registry.sh, 2, 40"
+        "Registry.java, 2, 40"
     })
     void mistake_underTheDefaultFaults_isFoundAndItsCorrectionPasses(String file, int copies, int seconds) {
         String faults = FaultKind.format(ProgramOptions.defaultFaults(copies > 1, seconds > 0));
@@ -72,8 +74,11 @@ final class ClassicMistakesTest {
     }
 
     private static String program(String file) {
-        return "exec env " + ShellQuoting.of(ProgramRunTest.pathWithEtcdctl()) + " bash " + ProgramRunTest.EXAMPLES
-                + "mistakes/" + file;
+        List<String> runner = file.endsWith(".sh")
+                ? List.of("env", ProgramRunTest.pathWithEtcdctl(), "bash")
+                : ChildJvmCommand.command("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"));
+        String words = runner.stream().map(ShellQuoting::of).collect(Collectors.joining(" "));
+        return "exec " + words + " " + ProgramRunTest.EXAMPLES + "mistakes/" + file;
     }
 
     private static void assertOnlyNaiveFails(TestOptions test, String file, int copies, int seconds) {
@@ -92,6 +97,7 @@ final class ClassicMistakesTest {
         RunResult fixed = runs.get(1).join();
 
         assertThat(TextReport.conclusion(naive)).contains("check exited with 1", "verdict: INVALID");
+        assertThat(naive.folder().resolve("report.txt")).content().contains("The check names `");
         assertThat(fixed.verdict()).as(TextReport.conclusion(fixed)).isEqualTo(Verdict.VALID);
     }
 }

@@ -3,10 +3,10 @@ package io.lockstep.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.HistoryRecorder;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,8 +63,8 @@ final class ClientStopConditionTest {
     }
 
     private void succeed(Action action) {
-        Answer answer = new Answer(2, true, List.of());
-        recorder.add(new Operation(recorder.nextIndex(), 0, 1, action, 10, 20, Outcome.OK, answer, null));
+        Response response = new Response(2, true, List.of());
+        recorder.add(new Operation(recorder.nextIndex(), 0, 1, action, 10, 20, Outcome.OK, response, null));
     }
 
     private void fail(Action action) {

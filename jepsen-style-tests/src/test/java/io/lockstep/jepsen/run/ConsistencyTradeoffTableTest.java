@@ -7,10 +7,10 @@ import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.StalenessChecker;
 import io.lockstep.jepsen.client.ClientLibrary;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.jepsen.workload.StalenessWorkload;
@@ -109,9 +109,17 @@ final class ConsistencyTradeoffTableTest {
     }
 
     private static Operation answered(Operation call, long revision) {
-        Answer answer = new Answer(revision, true, List.of(), 9_000);
+        Response response = new Response(revision, true, List.of(), 9_000);
         return new Operation(
-                0, 0, call.node(), call.action(), call.invokedNanos(), call.returnedNanos(), Outcome.OK, answer, null);
+                0,
+                0,
+                call.node(),
+                call.action(),
+                call.invokedNanos(),
+                call.returnedNanos(),
+                Outcome.OK,
+                response,
+                null);
     }
 
     private static RunResult runResult(FaultKind kind, boolean effective) {

@@ -10,12 +10,12 @@ import io.lockstep.harness.cluster.ProcessLifetime;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.ConflictingVersion;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.io.IOException;
@@ -80,12 +80,12 @@ final class HistoryFileTest {
                         100L * index + 250,
                         outcome,
                         ok
-                                ? new Answer(
+                                ? new Response(
                                         5,
                                         index % 2 == 0,
                                         List.of(VERSION),
-                                        index % 3 == 0 ? Answer.UNPROVEN : index,
-                                        new Answer.Acknowledged(
+                                        index % 3 == 0 ? Response.UNPROVEN : index,
+                                        new Response.Acknowledged(
                                                 index % 4 != 0, index % 5 == 0 ? List.of(7L) : List.of()),
                                         index % 2 == 0 ? RIVALS : List.of())
                                 : null,

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.HistoryRecorder;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.workload.WorkloadCatalog;
 import java.io.IOException;
@@ -37,8 +37,8 @@ final class HistoryJournalTest {
             Action action = new Action.Read("r/0", Consistency.LINEARIZABLE);
             int index = recorder.begin(1, 1, action);
             long now = System.nanoTime();
-            Answer answer = new Answer(2, true, List.of(new KeyVersion("r/0", read, 2, 2, 1)));
-            recorder.add(new Operation(index, 1, 1, action, now, now, Outcome.OK, answer, null));
+            Response response = new Response(2, true, List.of(new KeyVersion("r/0", read, 2, 2, 1)));
+            recorder.add(new Operation(index, 1, 1, action, now, now, Outcome.OK, response, null));
             Files.writeString(file, "{\"index\":2,\"ti", StandardOpenOption.APPEND);
 
             HistoryFile saved = HistoryFile.read(file);

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 final class OperationStatsCheckerTest {
     private static final Operation WRITE = new Operation(
-            0, 0, 1, new Action.Write("k", "v"), 10, 20, Outcome.OK, new Answer(2, true, List.of()), null);
+            0, 0, 1, new Action.Write("k", "v"), 10, 20, Outcome.OK, new Response(2, true, List.of()), null);
 
     private static FaultRecord fault(long began, long ended, boolean effective) {
         return new FaultRecord(FaultKind.KILL_ONE, List.of(1), began, ended, 0, effective, "detail", "");

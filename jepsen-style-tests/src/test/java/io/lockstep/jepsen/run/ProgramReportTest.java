@@ -11,6 +11,7 @@ import io.lockstep.jepsen.timeline.KeyRange;
 import io.lockstep.jepsen.timeline.Observation;
 import io.lockstep.jepsen.timeline.Observation.Call;
 import io.lockstep.jepsen.timeline.Observation.Change;
+import io.lockstep.jepsen.timeline.Observation.RenewalSent;
 import io.lockstep.jepsen.timeline.Observation.WriteSent;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -95,18 +96,20 @@ final class ProgramReportTest {
                 1, new Call(1, 0), List.of(new KeyRange(key, Bytes.of(ByteString.EMPTY))), List.of(), List.of()));
         observations.add(new Change(1, 2, key, key, 7, false));
         observations.add(new Change(4, 3, key, key, 0, true));
-        print("gone\n", 6);
+        observations.add(new RenewalSent(1, 7));
+        print("<blink> is gone\n", 6);
 
         String html = report();
 
         assertThat(html).doesNotContain("<blink>");
         assertThat(html.substring(0, html.indexOf("took effect: ")))
                 .containsSubsequence(
-                        "copy 1 exited with 3. Its last line: gone",
+                        "copy 1 exited with 3. Its last line: &lt;blink&gt; is gone",
+                        "The failure of copy 1 names `&lt;blink&gt;`.",
                         "pause-copy begins",
                         "expired, which deleted `&lt;blink&gt;`\n</mark>",
                         "pause-copy ends",
-                        "copy 1  gone");
+                        "copy 1  &lt;blink&gt; is gone");
         assertThat(terminal)
                 .containsSubsequence(
                         "    2.0 s  fault   pause-copy begins",
@@ -135,7 +138,7 @@ final class ProgramReportTest {
                         .lines())
                 .containsExactly(
                         "took effect: 2 lost-answer",
-                        "answers lost after a write: 2; leases expired: 3",
+                        "responses lost after a write: 2; leases expired: 3",
                         "not tried: lagging-member,partition,kill-leader (let the program work longer, or select with -n)",
                         "not tried: no-majority (the reason)",
                         "not tried: copies,compact-unseen (add --copies 3, or select with -n)",

@@ -17,18 +17,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the smoke matrix on Lockstep, and the control tests on a real etcd. That is about five minutes of runs. Several
- * run at once, since each has its own hosts and disks and mostly waits. The seeds are fixed, so the command that a
- * failure prints repeats it.
+ * Runs the smoke matrix on Lockstep, and the control tests on a real etcd. Below the soak level, it runs only a part of
+ * that matrix. Several tests run at once, since each has its own hosts and disks and mostly waits. The seeds are fixed,
+ * so the command that a failure prints repeats it.
  */
 @Tag("full")
 @Timeout(400)
@@ -36,8 +38,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RealFaultsTest {
     private static final Path RESULTS = Path.of("target", "jepsen");
 
+    private static final Set<Long> SEEDS_FOR_EACH_CHANGE = Set.of(103L, 106L, 108L, 111L, 114L, 116L, 118L);
+
     static List<MatrixCell> smoke() {
-        return FaultMatrix.SMOKE;
+        return FaultMatrix.SMOKE.stream()
+                .filter(cell -> Boolean.getBoolean("lockstep.soak") || SEEDS_FOR_EACH_CHANGE.contains(cell.seed()))
+                .toList();
     }
 
     @ParameterizedTest
@@ -54,6 +60,8 @@ final class RealFaultsTest {
 
     /** The clients write so little that the fault must fill the log itself. */
     @Test
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void awayFollower_clientsWriteLittle_stillGetsASnapshot() throws IOException {
         TestOptions options = new TestOptions(
                 "set",
@@ -71,6 +79,8 @@ final class RealFaultsTest {
     }
 
     @Test
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void clusterRestored_siteSharesPrefixes_convergesWithItsPeer() throws IOException {
         check(new MatrixCell("shared", "cluster-restored", 15, 120, 1, ClientLibrary.STUBS, false, ""), lockstep());
     }

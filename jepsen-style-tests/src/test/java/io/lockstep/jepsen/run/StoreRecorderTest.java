@@ -2,6 +2,7 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.client.Compare;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
@@ -85,6 +86,23 @@ final class StoreRecorderTest {
     }
 
     @Test
+    void transactions_byJsonOrGrpcThatAreRefused_haveRows() throws Exception {
+        start(1);
+        post("kv/put", "{'key':'aw==','value':'eA=='}");
+        post("kv/txn", "{'compare':[{'key':'aw==','target':'CREATE'}],'success':[{'request_put':{'key':'dg=='}}]}");
+        for (boolean numbered : List.of(false, true)) {
+            try (KvClient client = client(numbered)) {
+                client.keys().commit(Txn.when(Compare.missing("k")).then(Op.put("v", "")));
+            }
+        }
+
+        String refused =
+                " sent a transaction to put `v`, which was refused (condition: create(`k`) = 0); `k` = `x` was put at revision 2";
+        assertThat(awaitRows(4))
+                .containsExactly("copy 1 put `k` = `x`", "copy 1" + refused, "copy 2" + refused, "copy 2" + refused);
+    }
+
+    @Test
     void watch_overJsonThatSkipsACompaction_hasAGap() throws Exception {
         start(1);
         for (int i = 0; i < 3; i++) {
@@ -156,9 +174,9 @@ final class StoreRecorderTest {
     }
 
     private String post(String method, String json) throws Exception {
-        HttpResponse<String> answer = http.send(request(method, json), HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer.body();
+        HttpResponse<String> response = http.send(request(method, json), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
     }
 
     private HttpRequest request(String method, String json) {

@@ -164,9 +164,9 @@ final class UpgradedSite implements AutoCloseable {
         for (int count = 0; !writerStopped; count++) {
             String key = PREFIX + name + count;
             try {
-                var answer = direct.get(count % direct.size())
+                var response = direct.get(count % direct.size())
                         .perform(new Action.Write(key, "v"), NodeClient.DEFAULT_DEADLINE_MILLIS);
-                acknowledged.put(key, answer.revision());
+                acknowledged.put(key, response.revision());
             } catch (CallException notAcknowledged) {
                 // The member is down, or the site does not lead.
             }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.lockstep.api.LeaseRevokeRequest;
+import io.lockstep.api.PutRequest;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.jepsen.timeline.Observation.Call;
 import io.lockstep.jepsen.timeline.Observation.Change;
+import io.lockstep.jepsen.timeline.Observation.Read;
 import io.lockstep.jepsen.timeline.Observation.WriteAnswered;
 import io.lockstep.proto.write.BatchRequest;
 import io.lockstep.proto.write.BatchResponse;
@@ -43,10 +45,10 @@ final class StoreHistoryTest {
 
     @Test
     void expiry_afterWhichTheCopyNeverRegisters_saysSoUntilItDoes() {
-        run.putWithLease(1, "services/1", 7).vanish("services/1");
-        assertThat(run.last().text())
+        run.putWithLease(1, "services/1", 7).renew(7).vanish("services/1").putWithLease(1, "window", 9);
+        assertThat(run.entries().get(1).text())
                 .isEqualTo(
-                        "the lease of copy 1 expired, which deleted `services/1`; copy 1 ran for another 98 s, but never put a key with a lease again");
+                        "the lease of copy 1 expired, which deleted `services/1`; copy 1 ran for another 98 s, but never put such a key with a lease again");
 
         run.putWithLease(1, "services/1", 8);
         assertThat(run.entries().get(1).text()).isEqualTo("the lease of copy 1 expired, which deleted `services/1`");
@@ -83,19 +85,19 @@ final class StoreHistoryTest {
     }
 
     @Test
-    void put_thatRepeatsAnother_isUnusualOnlyAfterALostAnswer() {
-        run.putAndLoseAnswer(1, "paid", "10").put(1, "paid", "10").put(1, "paid", "10");
+    void put_thatRepeatsAnother_isUnusualOnlyAfterALostResponse() {
+        run.putAndLoseResponse(1, "paid", "10").put(1, "paid", "10").put(1, "paid", "10");
 
         assertThat(run.entries())
                 .map(Entry::text)
                 .containsExactly(
-                        "copy 1 put `paid` = `10`; it took effect, but the copy got no answer",
+                        "copy 1 put `paid` = `10`; it took effect, but the copy got no response",
                         "copy 1 put `paid` = `10` again, although its unanswered put had taken effect",
                         "copy 1 put `paid` = `10`");
     }
 
     @Test
-    void changes_thatTheWatchSeesLate_getTheTimeOfAnAnswerAndKeepTheirOrder() {
+    void changes_thatTheWatchSeesLate_getTheTimeOfAResponseAndKeepTheirOrder() {
         Bytes key = Transcript.bytes("k");
         List<Observation> observations = List.of(
                 new WriteAnswered(1, new Call(1, 0), List.of(3L), true),
@@ -146,7 +148,7 @@ final class StoreHistoryTest {
     }
 
     @Test
-    void watch_afterAnAnswerThatWasNotDecoded_claimsNoGap() {
+    void watch_afterAResponseThatWasNotDecoded_claimsNoGap() {
         assertThat(behindACompaction()
                         .deliver(1, "route/", 0)
                         .watch(1, "route/", 6)
@@ -178,7 +180,7 @@ final class StoreHistoryTest {
         String done = " txn {succeeded: true responses {response_put {}}}";
         run.read(1, "n").put(2, "n", "1");
         run.call(1, batch("txn {compare {key: 'n'}" + put), results("revision: 3" + done), "n", "2");
-        assertThat(run.last().text()).isEqualTo("copy 1 put `n` = `2`");
+        assertThat(run.last().text()).isEqualTo("copy 1 put `n` = `2` (condition: version(`n`) = 0)");
 
         run.read(1, "n").put(2, "n", "3");
         run.call(1, batch("txn {compare {key: 'lock'}" + put), results("revision: 5" + done), "n", "4");
@@ -255,6 +257,104 @@ final class StoreHistoryTest {
                 .isFalse();
         assertThat(run.read(1, "k").put(2, "k", "x").watch(1, "k", 5).last().isUnusual())
                 .isFalse();
+    }
+
+    @Test
+    void expiry_ofAKeyThatIsMostlyLeftToExpire_isRoutine() {
+        run.putWithLease(1, "window", 5)
+                .delete(1, "window")
+                .putWithLease(1, "window", 6)
+                .vanish("window");
+        run.putWithLease(1, "window", 7).vanish("window").put(1, "balance", "5");
+
+        assertThat(run.entries()).hasSize(7).noneMatch(Entry::isUnusual);
+    }
+
+    @Test
+    void put_afterTheCopyLostItsLock_saysSoUntilItHasTheLockAgain() {
+        run.putWithLease(1, "lock/7", 7).renew(7).vanish("lock/7").put(1, "order", "x");
+        assertThat(run.last().text()).isEqualTo("copy 1 put `order` = `x`; its lease on `lock/7` had expired");
+
+        run.putWithLease(1, "lock/8", 8).put(1, "order", "y");
+        assertThat(run.last().text()).isEqualTo("copy 1 put `order` = `y`");
+    }
+
+    @Test
+    void put_afterAnOldLeaseExpiredNextToANewOne_isRoutine() {
+        run.putWithLease(1, "lock/7", 7).renew(7).putWithLease(1, "lock/8", 8).vanish("lock/7");
+
+        assertThat(run.put(1, "order", "x").last().text()).isEqualTo("copy 1 put `order` = `x`");
+    }
+
+    @Test
+    void transaction_thatIsRefused_showsItsWritesItsConditionAndTheComparedKey() {
+        String txn =
+                "compare {key: 'owner' target: VALUE value: 'me'} success {request_put {key: 'invoice' value: '5'}}"
+                        + " success {request_delete_range {key: 'draft'}}";
+        String row = "copy 1 sent a transaction to put `invoice` = `5` and delete `draft`, which was refused"
+                + " (condition: value(`owner`) = `me`); `owner` = `other` was put at revision 2";
+        run.put(2, "owner", "other");
+        run.call(1, txn(txn), txnResponse("header {revision: 2}"));
+        run.call(1, batch("txn {" + txn + "}"), results("revision: 2 txn {}"));
+        run.call(
+                1,
+                txn("success {request_txn {" + txn + "}}"),
+                txnResponse("header {revision: 2} succeeded: true responses {response_txn {}}"));
+
+        assertThat(run.entries()).map(Entry::text).containsExactly("copy 2 put `owner` = `other`", row, row, row);
+        assertThat(run.last().keys()).map(Bytes::text).containsExactly("invoice", "draft", "owner");
+    }
+
+    @Test
+    void transaction_whoseResponseWasNotDecoded_isNotCalledRefused() {
+        run.call(1, txn("compare {key: 'k'} success {request_put {key: 'k'}}"), TxnResponse.getDefaultInstance());
+
+        assertThat(run.entries()).isEmpty();
+    }
+
+    @Test
+    void transaction_thatIsLargeAndRefused_hasABoundedRow() {
+        String step = "compare {key: 'k' target: MOD result: LESS mod_revision: 9} success {request_put {key: 'k'}} ";
+        run.call(1, txn(step.repeat(100)), txnResponse("header {revision: 1}"));
+
+        assertThat(run.last().text()).hasSizeLessThan(200).endsWith("mod(`k`) < 9 and more)");
+    }
+
+    @Test
+    void write_thatFailsWithoutAChange_hasARowUnlessItTookEffect() {
+        run.send(1, Transcript.message(PutRequest.newBuilder(), "key: 'invoice'"));
+        run.sendDeletion(2, "draft").vanish("draft");
+
+        assertThat(run.entries())
+                .map(Entry::text)
+                .containsExactly(
+                        "copy 1 tried to change `invoice`; the call got an error or no response, and no such change was recorded",
+                        "copy 2 deleted `draft`; it took effect, but the copy got no response");
+    }
+
+    @Test
+    void read_ofAPrefixAtALaggingMember_namesTheChangeThatItMissed() {
+        run.put(1, "guest/1", "1").put(1, "guest/2", "2").readStale(1, "guest/", 2);
+
+        assertThat(run.last().text()).endsWith("`guest/`; this serializable read missed a change made 1.0 s earlier");
+    }
+
+    @Test
+    void read_ofAChangeThatTheWatchSeesLate_hasItsValue() {
+        Bytes key = Transcript.bytes("k");
+        List<Observation> observations =
+                List.of(new Read(1, 1, Transcript.keys("k"), 2, false, false), new Change(5, 2, key, key, 0, false));
+
+        assertThat(StoreHistory.of(observations, Map.of()).entries().getLast().text())
+                .isEqualTo("copy 1 read `k` = `k`");
+    }
+
+    private static Message txn(String text) {
+        return Transcript.message(TxnRequest.newBuilder(), text);
+    }
+
+    private static Message txnResponse(String text) {
+        return Transcript.message(TxnResponse.newBuilder(), text);
     }
 
     private static Message batch(String write) {

@@ -8,6 +8,7 @@ import io.lockstep.jepsen.timeline.Observation.Call;
 import io.lockstep.jepsen.timeline.Observation.Change;
 import io.lockstep.jepsen.timeline.Observation.LeaseGranted;
 import io.lockstep.jepsen.timeline.Observation.Read;
+import io.lockstep.jepsen.timeline.Observation.RenewalSent;
 import io.lockstep.jepsen.timeline.Observation.RevocationSent;
 import io.lockstep.jepsen.timeline.Observation.WatchCompacted;
 import io.lockstep.jepsen.timeline.Observation.WatchCreated;
@@ -42,7 +43,7 @@ final class Transcript {
         return write(copy, change(key, "", lease, false), true);
     }
 
-    Transcript putAndLoseAnswer(int copy, String key, String value) {
+    Transcript putAndLoseResponse(int copy, String key, String value) {
         return write(copy, change(key, value, 0, false), false);
     }
 
@@ -50,7 +51,7 @@ final class Transcript {
         return write(copy, change(key, "", 0, true), true);
     }
 
-    /** Sends a deletion that never gets an answer. */
+    /** Sends a deletion that never gets a response. */
     Transcript sendDeletion(int copy, String key) {
         return add(new WriteSent(
                 ++seconds, new Call(copy, observations.size()), List.of(), List.of(keys(key)), List.of()));
@@ -73,12 +74,12 @@ final class Transcript {
     }
 
     /** Makes a call that puts this value, or deletes the key if the value is empty. */
-    Transcript call(int copy, Message request, Message answer, String key, String value) {
+    Transcript call(int copy, Message request, Message response, String key, String value) {
         long sent = observations.size();
         observations.addAll(CallTranslator.translate(new CallMessage(sent, request, null, true), copy, seconds + 0.9));
         add(change(key, value, 0, value.isEmpty()));
         observations.addAll(
-                CallTranslator.translate(new CallMessage(sent, request, answer, true), copy, seconds + 0.1));
+                CallTranslator.translate(new CallMessage(sent, request, response, true), copy, seconds + 0.1));
         return this;
     }
 
@@ -95,6 +96,19 @@ final class Transcript {
 
     Transcript grant(long lease) {
         return add(new LeaseGranted(++seconds, lease));
+    }
+
+    /** Takes no time. */
+    Transcript renew(long lease) {
+        return add(new RenewalSent(seconds, lease));
+    }
+
+    /** Makes a call that changes nothing. */
+    Transcript call(int copy, Message request, Message response) {
+        long sent = observations.size();
+        observations.addAll(CallTranslator.translate(new CallMessage(sent, request, null, true), copy, ++seconds));
+        observations.addAll(CallTranslator.translate(new CallMessage(sent, request, response, true), copy, seconds));
+        return this;
     }
 
     Transcript revoke(int copy, long lease) {
@@ -127,9 +141,12 @@ final class Transcript {
     }
 
     /** Both copies run for 100 s. */
+    StoreHistory history() {
+        return StoreHistory.of(observations, Map.of("copy 1", 100.0, "copy 2", 100.0));
+    }
+
     List<Entry> entries() {
-        return StoreHistory.of(observations, Map.of("copy 1", 100.0, "copy 2", 100.0))
-                .entries();
+        return history().entries();
     }
 
     Entry last() {

@@ -3,11 +3,11 @@ package io.lockstep.jepsen.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +28,7 @@ final class EdnHistoryWriterTest {
                 10L * index,
                 10L * index + 5,
                 outcome,
-                outcome == Outcome.OK ? new Answer(9, succeeded, List.of(found)) : null,
+                outcome == Outcome.OK ? new Response(9, succeeded, List.of(found)) : null,
                 outcome == Outcome.OK ? null : "why");
     }
 

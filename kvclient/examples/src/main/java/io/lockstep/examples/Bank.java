@@ -182,7 +182,7 @@ public final class Bank {
         if (amount == 0) {
             return;
         }
-        TxnResult answer = client.keys()
+        TxnResult response = client.keys()
                 .commit(Txn.when(
                                 unchanged(payer.first().orElseThrow()),
                                 unchanged(payee.first().orElseThrow()))
@@ -192,7 +192,7 @@ public final class Bank {
                                         to,
                                         ExampleKeyPrefix.number(
                                                 balance(payee.first().orElseThrow()) + amount))));
-        (answer.succeeded() ? transfers : conflicts).increment();
+        (response.succeeded() ? transfers : conflicts).increment();
     }
 
     private static Compare unchanged(KeyValue seen) {

@@ -178,7 +178,7 @@ public final class Shop {
 
     /** Returns false if the item is sold out, as far as this region shows. */
     private boolean buy(int item, int region) {
-        Found seen = look(item, region);
+        Found seen = readStock(item, region);
         if (seen.count() == 0) {
             return true; // this region has not applied the stocking yet
         }
@@ -188,7 +188,7 @@ public final class Shop {
     }
 
     /** Reads the stock in the buyer's region, or in another region while that member is down. */
-    private Found look(int item, int region) {
+    private Found readStock(int item, int region) {
         Consistency consistency =
                 options.way() == Way.COMPARE ? Consistency.atMost(options.bound()) : Consistency.stale();
         GetOptions how = GetOptions.DEFAULT.consistency(consistency);
@@ -205,7 +205,7 @@ public final class Shop {
     private boolean buyComparing(int item, KeyValue seen) {
         KeyValue newest = seen;
         while (ExampleKeyPrefix.number(newest.valueBytes()) > 0) {
-            TxnResult answer = client.keys()
+            TxnResult response = client.keys()
                     .commit(Txn.when(Compare.modRevision(stock(item)).equalTo(newest.modRevision()))
                             .then(
                                     Op.put(
@@ -213,11 +213,11 @@ public final class Shop {
                                             ExampleKeyPrefix.number(ExampleKeyPrefix.number(newest.valueBytes()) - 1)),
                                     Op.put(nextOrder(item), ByteString.EMPTY))
                             .otherwise(Op.get(stock(item))));
-            if (answer.succeeded()) {
+            if (response.succeeded()) {
                 return true;
             }
             conflicts.increment();
-            newest = answer.reads().get(0).first().orElseThrow();
+            newest = response.reads().get(0).first().orElseThrow();
         }
         return false;
     }
@@ -245,12 +245,12 @@ public final class Shop {
                                         GetOptions.DEFAULT.withPrefix().countOnly()))
                                 .stream())
                 .toArray(Op[]::new);
-        TxnResult answer = client.keys().commit(Txn.of(both));
+        TxnResult response = client.keys().commit(Txn.of(both));
         return items().mapToObj(item -> new Item(
                         "item " + (item + 1),
                         options.stock(),
-                        answer.reads().get(2 * item + 1).count(),
-                        ExampleKeyPrefix.number(answer.reads()
+                        response.reads().get(2 * item + 1).count(),
+                        ExampleKeyPrefix.number(response.reads()
                                 .get(2 * item)
                                 .first()
                                 .orElseThrow()

@@ -86,7 +86,7 @@ final class ClientMetricsTest {
             two.keys().put("a", "1");
             two.keys().put("a", "1");
 
-            // A call is recorded after its caller has got the answer.
+            // A call is recorded after its caller has got the response.
             await().ignoreExceptions()
                     .until(() -> registry.get("lockstep.client.calls")
                                     .tag("client", "two")

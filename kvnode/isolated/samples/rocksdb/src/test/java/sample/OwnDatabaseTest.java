@@ -28,9 +28,9 @@ class OwnDatabaseTest {
         try (Options options = new Options().setCreateIfMissing(true);
                 RocksDB own = RocksDB.open(options, folder.toString())) {
             int leader = cluster.awaitLeader();
-            byte[] answer = post(cluster.endpoint(leader) + "/v3/kv/put", "{\"key\":\"aw==\",\"value\":\"dg==\"}")
+            byte[] response = post(cluster.endpoint(leader) + "/v3/kv/put", "{\"key\":\"aw==\",\"value\":\"dg==\"}")
                     .getBytes(UTF_8);
-            own.put(KEY, answer);
+            own.put(KEY, response);
 
             cluster.kill(leader);
             cluster.awaitReady(Duration.ofSeconds(30));
@@ -38,7 +38,7 @@ class OwnDatabaseTest {
 
             assertTrue(post(cluster.endpoint(cluster.awaitLeader()) + "/v3/kv/range", "{\"key\":\"aw==\"}")
                     .contains("dg=="));
-            assertArrayEquals(answer, own.get(KEY));
+            assertArrayEquals(response, own.get(KEY));
             assertEquals(7, RocksDB.rocksdbVersion().getMajor());
         }
     }

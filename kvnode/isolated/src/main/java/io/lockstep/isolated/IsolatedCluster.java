@@ -188,7 +188,7 @@ public final class IsolatedCluster implements AutoCloseable {
      * Like {@link #cut(int...)}, but makes the links slow: each message is late by the delay.
      *
      * @param delay from 1 ms to 10 s. From a quarter of the election timeout on, the nodes begin to give up on each
-     *     other's answers.
+     *     other's responses.
      */
     public void cut(Duration delay, int... nodes) {
         open().call("cut", notNull(delay, "the delay"), notNull(nodes, "the nodes"));

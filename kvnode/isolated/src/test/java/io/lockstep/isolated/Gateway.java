@@ -24,7 +24,7 @@ record Gateway(String endpoint, @Nullable SSLContext tls, int timeoutMillis) {
         return new Gateway(endpoint, tls, 500);
     }
 
-    /** Puts the key {@code k} with the value {@code v}, and returns the answer. */
+    /** Puts the key {@code k} with the value {@code v}, and returns the response. */
     String put() throws IOException {
         return post("/v3/kv/put", "{\"key\":\"aw==\",\"value\":\"dg==\"}");
     }
@@ -43,8 +43,8 @@ record Gateway(String endpoint, @Nullable SSLContext tls, int timeoutMillis) {
         call.setRequestProperty("Connection", "close");
         call.setDoOutput(true);
         call.getOutputStream().write(json.getBytes(UTF_8));
-        try (InputStream answer = call.getResponseCode() == 200 ? call.getInputStream() : call.getErrorStream()) {
-            return new String(answer.readAllBytes(), UTF_8);
+        try (InputStream response = call.getResponseCode() == 200 ? call.getInputStream() : call.getErrorStream()) {
+            return new String(response.readAllBytes(), UTF_8);
         }
     }
 }

@@ -22,7 +22,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 public final class ManyClasses {
     private static final Duration TIME_TO_END = Duration.ofSeconds(20);
 
-    /** When the running class has got its first answer. Only the main thread uses it. */
+    /** When the running class has got its first response. Only the main thread uses it. */
     private static long servedNanos;
 
     private ManyClasses() {}

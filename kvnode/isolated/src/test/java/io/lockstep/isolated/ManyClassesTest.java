@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each class has three nodes and kills the leader. The output says how long each waited for its first answer. */
+/** Each class has three nodes and kills the leader. The output says how long each waited for its first response. */
 @Tag("full")
 class ManyClassesTest {
     @TempDir

@@ -30,13 +30,13 @@ final class FakeServerTest {
     private static final String KEYS = "AWS_ACCESS_KEY_ID=id AWS_SECRET_ACCESS_KEY=secret";
     private static final String ROLE = "AWS_ROLE_ARN=arn:aws:iam::111111111111:role/r";
 
-    private record Answer(int status, String body) {}
+    private record Response(int status, String body) {}
 
     @TempDir
     Path temp;
 
     private HttpServer server;
-    private volatile Function<HttpExchange, Answer> answers = call -> new Answer(
+    private volatile Function<HttpExchange, Response> responses = call -> new Response(
             403, "<ErrorResponse><Error><Code>AccessDenied</Code><Message>secret</Message></Error></ErrorResponse>");
 
     @BeforeEach
@@ -45,10 +45,10 @@ final class FakeServerTest {
         server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.createContext("/", call -> {
             try (call) {
-                Answer answer = answers.apply(call);
+                Response response = responses.apply(call);
                 call.getRequestBody().readAllBytes();
-                call.sendResponseHeaders(answer.status(), 0);
-                call.getResponseBody().write(answer.body().getBytes(UTF_8));
+                call.sendResponseHeaders(response.status(), 0);
+                call.getResponseBody().write(response.body().getBytes(UTF_8));
             }
         });
         server.start();
@@ -75,18 +75,18 @@ final class FakeServerTest {
         }
     }
 
-    private static Answer page(boolean isTruncated, String token, int... keys) {
+    private static Response page(boolean isTruncated, String token, int... keys) {
         StringBuilder page = new StringBuilder("<ListBucketResult><IsTruncated>" + isTruncated + "</IsTruncated>");
         page.append(token.isEmpty() ? "" : "<NextContinuationToken>" + token + "</NextContinuationToken>");
         for (int key : keys) {
             page.append("<Contents><Key>p/").append(key).append("</Key><Size>1</Size></Contents>");
         }
-        return new Answer(200, page + "</ListBucketResult>");
+        return new Response(200, page + "</ListBucketResult>");
     }
 
     @Test
     void listing_cutWithoutAToken_isContinuedOrRefused() throws IOException {
-        answers = call -> {
+        responses = call -> {
             Matcher marker = Pattern.compile("marker=p/(\\d)")
                     .matcher(call.getRequestURI().getQuery());
             int key = marker.find() ? Integer.parseInt(marker.group(1)) + 1 : 1;
@@ -94,32 +94,32 @@ final class FakeServerTest {
         };
         assertThat(list(KEYS, 10)).containsExactly("1", "2", "3");
 
-        answers = call -> page(true, "", 1);
+        responses = call -> page(true, "", 1);
         assertThatThrownBy(() -> list(KEYS, 10)).hasMessageContaining("cuts its listing");
     }
 
     @Test
     void listing_thatIsAWebPage_isNotTakenForAnEmptyOne() throws IOException {
-        answers = call -> {
+        responses = call -> {
             call.getResponseHeaders().set("Content-Type", "text/html");
-            return new Answer(200, "<html><body>Welcome</body></html>");
+            return new Response(200, "<html><body>Welcome</body></html>");
         };
         assertThatThrownBy(() -> list(KEYS, 10)).hasMessageContaining("not a bucket listing");
 
-        answers = call -> new Answer(200, "<ListBucketResult></ListBucketResult>");
+        responses = call -> new Response(200, "<ListBucketResult></ListBucketResult>");
         assertThat(list(KEYS, 10)).isEmpty();
     }
 
     @Test
     void bucket_whoseNameTheStoreRefuses_getsTheRulesForNames() {
-        answers = call -> new Answer(400, "<Error><Code>InvalidBucketName</Code></Error>");
+        responses = call -> new Response(400, "<Error><Code>InvalidBucketName</Code></Error>");
 
         assertThatThrownBy(() -> list(KEYS, 10)).hasMessageContaining("use 3 to 63 small letters");
     }
 
     @Test
     void listing_outOfOrder_isReadWhole() throws IOException {
-        answers =
+        responses =
                 call -> call.getRequestURI().getQuery().contains("token") ? page(false, "", 1) : page(true, "t", 3, 2);
 
         assertThat(list(KEYS, 2)).containsExactly("1", "2");
@@ -127,18 +127,18 @@ final class FakeServerTest {
 
     @Test
     void server_thatRefusesThePathStyle_getsTheBucketInTheHost() throws IOException {
-        answers = call -> call.getRequestURI().getHost().equals("bucket.s3.test")
+        responses = call -> call.getRequestURI().getHost().equals("bucket.s3.test")
                 ? page(false, "", 1)
-                : new Answer(403, "<Error><Code>SecondLevelDomainForbidden</Code></Error>");
+                : new Response(403, "<Error><Code>SecondLevelDomainForbidden</Code></Error>");
 
         assertThat(list(KEYS, 10)).containsExactly("1");
     }
 
     @Test
     void upload_throughAPlainProxyWithAPassword_arrives() throws IOException {
-        answers = call -> {
+        responses = call -> {
             call.getResponseHeaders().add("Proxy-Authenticate", "Basic realm=\"x\"");
-            return new Answer(call.getRequestHeaders().containsKey("Proxy-Authorization") ? 200 : 407, "");
+            return new Response(call.getRequestHeaders().containsKey("Proxy-Authorization") ? 200 : 407, "");
         };
         try (Store store = open(KEYS, "")) {
             store.put("k", new byte[100]);
@@ -147,8 +147,8 @@ final class FakeServerTest {
 
     @Test
     void role_ofAPod_signsTheCalls() throws IOException {
-        answers = call -> call.getRequestMethod().equals("POST")
-                ? new Answer(200, """
+        responses = call -> call.getRequestMethod().equals("POST")
+                ? new Response(200, """
                         <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
                         <AccessKeyId>lent</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>
                         <Expiration>2999-01-01T00:00:00Z</Expiration>

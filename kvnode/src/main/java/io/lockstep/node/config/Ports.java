@@ -60,7 +60,7 @@ public record Ports(
      * How the node pings idle gRPC clients, which also keeps proxies from closing their connections.
      *
      * @param interval how long a connection may be idle before a ping
-     * @param timeout how long the answer may take
+     * @param timeout how long the response may take
      */
     public record Pings(Duration interval, Duration timeout) {
         static final Pings DEFAULT =

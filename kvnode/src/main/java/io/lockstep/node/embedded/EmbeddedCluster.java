@@ -260,7 +260,7 @@ public final class EmbeddedCluster implements AutoCloseable {
      * twice as long as that. A link that is cut stays cut, and one that is slow gets the new delay.
      *
      * @param delay from 1 ms to 10 s. From a quarter of the {@linkplain EmbeddedClusterBuilder#timing election timeout}
-     *     on, the nodes begin to give up on each other's answers.
+     *     on, the nodes begin to give up on each other's responses.
      */
     public void cut(Duration delay, int... nodes) {
         add(before -> before.slow(named(nodes), delay));

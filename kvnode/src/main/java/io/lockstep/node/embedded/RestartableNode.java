@@ -78,7 +78,7 @@ final class RestartableNode {
         return running && node().channel() instanceof ManagedChannel own && own.isShutdown();
     }
 
-    /** Over a slower link, the answers to heartbeats may come too late. */
+    /** Over a slower link, the responses to heartbeats may come too late. */
     Duration reliableDelay() {
         return config.electionTimeout().dividedBy(5);
     }

@@ -53,12 +53,12 @@ public final class RpcCall {
 
     private @Nullable Message request;
 
-    /** How the read was served. Written before the answer completes. */
+    /** How the read was served. Written before the response completes. */
     private @Nullable ReadPath path;
 
     private long ageMillis;
 
-    /** This field and the next describe a write. They are written before the answer completes. */
+    /** This field and the next describe a write. They are written before the response completes. */
     private @Nullable String ackMissing;
 
     private @Nullable String numbered;
@@ -197,25 +197,25 @@ public final class RpcCall {
         return request;
     }
 
-    /** Notes how a read was served, before its answer is complete. */
+    /** Notes how a read was served, before its response is complete. */
     public void served(ReadPath by, long provenAgeMillis) {
         path = by;
         ageMillis = provenAgeMillis;
     }
 
-    /** Notes which members or sites have not confirmed the write, before its answer is complete. */
+    /** Notes which members or sites have not confirmed the write, before its response is complete. */
     public void acknowledgedWithout(List<Long> missing) {
         ackMissing = missing.isEmpty()
                 ? "none"
                 : missing.stream().map(Long::toHexString).collect(Collectors.joining(","));
     }
 
-    /** Notes that the write was deduplicated by its {@link Caller#requestId}, before its answer is complete. */
+    /** Notes that the write was deduplicated by its {@link Caller#requestId}, before its response is complete. */
     public void numbered(boolean repeated) {
         numbered = repeated ? "repeated" : "executed";
     }
 
-    /** Returns the trailers or HTTP headers for clients that can't read Lockstep's fields of the answer. */
+    /** Returns the trailers or HTTP headers for clients that can't read Lockstep's fields of the response. */
     public Map<String, String> responseMetadata() {
         if (ackMissing == null && numbered == null) {
             return readMetadata();

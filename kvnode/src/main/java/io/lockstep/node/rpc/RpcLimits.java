@@ -33,7 +33,7 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
      * Limits of the read pool, which runs the reads that may take long.
      *
      * @param threads the size of the pool
-     * @param maxWaiting how many reads may wait for a thread, and how many for the memory of their answers
+     * @param maxWaiting how many reads may wait for a thread, and how many for the memory of their responses
      * @param maxQueueWait how long a read may wait for each of them
      */
     public record Reads(int threads, int maxWaiting, Duration maxQueueWait) {
@@ -47,16 +47,16 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
      *
      * @param maxPerConnection the limit for one connection; the client queues further calls, at no cost to this node
      * @param maxOpen the limit for all connections; further calls are rejected as "too many requests"
-     * @param maxAnswerBytes the total size of answers that clients have not read yet; above it, reads wait
+     * @param maxResponseBytes the total size of responses that clients have not read yet; above it, reads wait
      */
-    public record Calls(int maxPerConnection, int maxOpen, long maxAnswerBytes) {}
+    public record Calls(int maxPerConnection, int maxOpen, long maxResponseBytes) {}
 
     /**
      * Limits on watches and other streams.
      *
      * @param maxOpen the limit for all connections; further streams are rejected as "too many requests"
      * @param leaderlessTimeout a stream that requires a leader ends when this node has known none for this long
-     * @param unreadTimeout a stream ends when answers are waiting and its client has read none for this long
+     * @param unreadTimeout a stream ends when responses are waiting and its client has read none for this long
      * @param maxWatchBytes the memory of all watches with their keys; further watches are refused
      */
     public record Streams(int maxOpen, Duration leaderlessTimeout, Duration unreadTimeout, long maxWatchBytes) {
@@ -80,7 +80,7 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
                 new Calls(
                         maxCallsPerConnection,
                         MemoryPlan.ofThisProcess().reduced(32_768),
-                        ResponseMemoryLimits.ofThisProcess().answerBytes()),
+                        ResponseMemoryLimits.ofThisProcess().responseBytes()),
                 new Streams(MemoryPlan.ofThisProcess().reduced(65_536), Duration.ofSeconds(3), Duration.ofMinutes(5)));
     }
 

@@ -16,13 +16,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service sees of one stream. Answers go out in the order of the calls to {@link #send}; after the end of the
- * stream they are dropped. Any thread may call any method. A lock is needed because the node's threads send answers
+ * What a service sees of one stream. Responses go out in the order of the calls to {@link #send}; after the end of the
+ * stream they are dropped. Any thread may call any method. A lock is needed because the node's threads send responses
  * while the event loop ends the connection.
  *
  * <p>A sender checks {@link #isReady} first, and otherwise waits for {@link StreamListener#onReady}, so that few
- * answers wait for a slow client. A service that sends one answer per request need not check, because no more requests
- * are read while the client reads no answers.
+ * responses wait for a slow client. A service that sends one response per request need not check, because no more requests
+ * are read while the client reads no responses.
  */
 public final class StreamCall<R extends Message> {
     /** Where the responses go. Only one thread sends or closes at a time. */
@@ -42,7 +42,7 @@ public final class StreamCall<R extends Message> {
     }
 
     /**
-     * The methods whose answers contain keys. Their streams must end if this member's state is corrupt, or another site
+     * The methods whose responses contain keys. Their streams must end if this member's state is corrupt, or another site
      * has taken over.
      */
     private static final Set<String> REPORT_KEYS = Set.of(
@@ -79,14 +79,14 @@ public final class StreamCall<R extends Message> {
         this.limitNanos = limitNanos;
     }
 
-    /** Whether the connection can accept another answer without queueing it for long. */
+    /** Whether the connection can accept another response without queueing it for long. */
     public boolean isReady() {
         return outlet.isReady();
     }
 
     /**
      * Registers an action that releases the stream's resources as soon as this node ends the stream.
-     * {@link StreamListener#onEnd} may come much later, once the client has read all answers. The action must tolerate
+     * {@link StreamListener#onEnd} may come much later, once the client has read all responses. The action must tolerate
      * running twice, and concurrently with {@code onEnd}.
      */
     public void whenOver(Runnable release) {
@@ -128,19 +128,19 @@ public final class StreamCall<R extends Message> {
         }
     }
 
-    public void send(R answer) {
+    public void send(R response) {
         checkPermission();
-        send(answer, List.of());
+        send(response, List.of());
     }
 
-    /** Sends answers with events that other streams share. The stream must have a {@link #backlog}. */
+    /** Sends responses with events that other streams share. The stream must have a {@link #backlog}. */
     public synchronized void send(R head, List<EncodedEvents> events) {
         if (!over) {
             outlet.send(head, events);
         }
     }
 
-    /** Returns the answers that wait for the client, or null if the transport takes only whole messages. */
+    /** Returns the responses that wait for the client, or null if the transport takes only whole messages. */
     public @Nullable ResponseBacklog backlog() {
         return outlet.backlog();
     }

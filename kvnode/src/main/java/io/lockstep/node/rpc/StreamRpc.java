@@ -5,7 +5,7 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The definition of a method with a stream of answers. Its client sends one request or a stream of them.
+ * The definition of a method with a stream of responses. Its client sends one request or a stream of them.
  *
  * @param maxOpenRequests how many requests of one stream may be in progress; further ones wait in the connection
  */
@@ -18,7 +18,7 @@ public record StreamRpc<Q extends Message, R extends Message>(
     /** Opens a stream. Runs on an event loop and must not block. An exception ends the stream. */
     @FunctionalInterface
     public interface Handler<Q, R extends Message> {
-        /** Returns the listener for the new stream. May also send answers or end the stream at once. */
+        /** Returns the listener for the new stream. May also send responses or end the stream at once. */
         StreamListener<Q> open(StreamCall<R> call);
     }
 

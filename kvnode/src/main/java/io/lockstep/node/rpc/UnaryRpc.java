@@ -5,7 +5,7 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The definition of a method with one request and one answer.
+ * The definition of a method with one request and one response.
  *
  * @param mayAnswerInPieces whether the handler may answer null, and leave its response in {@link RpcCall#offHeap} instead
  */
@@ -23,7 +23,7 @@ public record UnaryRpc<Q extends Message, R>(
     /** Serves a request. Runs on an event loop and must not block. */
     @FunctionalInterface
     public interface Handler<Q, R> {
-        /** Returns the answer. It may throw an error instead of returning a failed future. */
+        /** Returns the response. It may throw an error instead of returning a failed future. */
         CompletableFuture<R> handle(Q request, RpcCall call);
     }
 

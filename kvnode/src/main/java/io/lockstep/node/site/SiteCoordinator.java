@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  */
 public class SiteCoordinator {
     private static final String SOURCE_LINK = "source-link";
-    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration RESPONSE = Duration.ofSeconds(1);
 
     /** The parts that decide this site's role, and replicate its source. */
     public record Parts(
@@ -125,7 +125,7 @@ public class SiteCoordinator {
             return CompletableFuture.completedFuture(link());
         }
         return member.messenger()
-                .call(leadership.leaderId(), SOURCE_LINK, ByteString.EMPTY, ANSWER)
+                .call(leadership.leaderId(), SOURCE_LINK, ByteString.EMPTY, RESPONSE)
                 .thenApply(response -> LocalMember.parse(SourceLink.parser(), response))
                 .exceptionally(failure -> link());
     }

@@ -67,7 +67,7 @@ record Client(Channel channel) {
         try {
             return call.get();
         } catch (StatusRuntimeException notYet) {
-            return soon().until(call::get, answer -> true);
+            return soon().until(call::get, response -> true);
         }
     }
 

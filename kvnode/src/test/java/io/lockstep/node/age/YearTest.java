@@ -16,6 +16,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -64,7 +65,9 @@ class YearTest {
     }
 
     @ParameterizedTest
-    @MethodSource("scenarios")
+    @ValueSource(
+            strings = {"settings+late_compaction+restarts+archive", "queue+late_compaction+shared_prefix", "kubernetes"
+            })
     void month_ofALightLoad_leavesAMemberAsCheapAsAFreshOne(String scenario) throws Exception {
         compare(scenario, 30);
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Every answer is the true state, or a refusal whose advice leads to it. Without trouble, nothing is refused. */
+/** Every response is the true state, or a refusal whose advice leads to it. Without trouble, nothing is refused. */
 final class ArchiveModelTest {
     private static final Pattern CHOICE = Pattern.compile("--at (\\w+)(?: --run (\\w+))?");
     private static final Pattern RUN = Pattern.compile("--run (\\w+)");

@@ -305,7 +305,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void store_losesAnswers_getsTheSameBytesAgain() throws IOException {
+    void store_losesResponses_getsTheSameBytesAgain() throws IOException {
         settings = settings.withKeyFile(
                 Files.writeString(temp.resolve("key"), "ab".repeat(32) + "\r\n", StandardCharsets.UTF_16));
         Set<String> seen = ConcurrentHashMap.newKeySet();

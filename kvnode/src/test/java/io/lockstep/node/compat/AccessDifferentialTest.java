@@ -230,24 +230,24 @@ class AccessDifferentialTest {
             List<String> differences = new ArrayList<>();
             for (int i = 0; i < actual.size(); i++) {
                 Outcome ours = actual.get(i);
-                String theirs = expected.join().get(i).answer();
-                if (!ours.answer().equals(theirs) && !isMeant(ours.line(), ours.caller(), theirs, ours.answer())) {
+                String theirs = expected.join().get(i).response();
+                if (!ours.response().equals(theirs) && !isMeant(ours.line(), ours.caller(), theirs, ours.response())) {
                     differences.add("as \"" + ours.caller() + "\": " + ours.line() + "\n  etcd:     " + theirs
-                            + "\n  Lockstep: " + ours.answer());
+                            + "\n  Lockstep: " + ours.response());
                 }
             }
             assertThat(differences).isEmpty();
         }
     }
 
-    private record Outcome(String caller, String line, String answer) {}
+    private record Outcome(String caller, String line, String response) {}
 
     private static List<Outcome> outcomes(AuthCalls server, String calls) {
         USERS.lines()
                 .forEach(line -> assertThat(outcome(server, "", line)).as(line).isEqualTo("answered"));
         for (String user : List.of("writer", "reader", "idle", "root")) {
-            Answer.Given in =
-                    (Answer.Given) answer(server, "", "Authenticate name: \"" + user + "\" password: \"" + user + "\"");
+            Response.Given in = (Response.Given)
+                    response(server, "", "Authenticate name: \"" + user + "\" password: \"" + user + "\"");
             server.keepToken(user, ((AuthenticateResponse) in.message()).getToken());
         }
         List<Outcome> all = new ArrayList<>();
@@ -259,9 +259,9 @@ class AccessDifferentialTest {
     }
 
     private static String outcome(AuthCalls server, String caller, String line) {
-        Answer answer = answer(server, caller, line);
-        if (!(answer instanceof Answer.Given given)) {
-            return answer.toString();
+        Response response = response(server, caller, line);
+        if (!(response instanceof Response.Given given)) {
+            return response.toString();
         }
         if (given.message() instanceof WatchResponse watch && watch.getCanceled()) {
             return watch.getCancelReason();
@@ -269,7 +269,7 @@ class AccessDifferentialTest {
         return given.message() instanceof LeaseKeepAliveResponse alive ? "TTL " + alive.getTTL() : "answered";
     }
 
-    private static Answer answer(AuthCalls server, String caller, String line) {
+    private static Response response(AuthCalls server, String caller, String line) {
         String[] parts = line.split(" ", 2);
         @SuppressWarnings("unchecked") // Of messages, as all methods here.
         MethodDescriptor<Message, Message> method = (MethodDescriptor<Message, Message>) METHODS.get(parts[0]);

@@ -42,18 +42,18 @@ final class AllowedDifferences {
                         EqualButForTime::test)));
     }
 
-    private static Answer withoutHashRevision(Answer answer) {
-        return answer instanceof Answer.Given given && given.message() instanceof HashKVResponse hash
-                ? new Answer.Given(hash.toBuilder().clearHashRevision().build())
-                : answer;
+    private static Response withoutHashRevision(Response response) {
+        return response instanceof Response.Given given && given.message() instanceof HashKVResponse hash
+                ? new Response.Given(hash.toBuilder().clearHashRevision().build())
+                : response;
     }
 
     /**
      * Whether the oracle is not asked at all, as the subject refused, and changed nothing by it, what the oracle would do.
      */
-    boolean refusesByDesign(Message request, Answer actual) {
+    boolean refusesByDesign(Message request, Response actual) {
         boolean by = mayRefuseByDesign(request)
-                && actual instanceof Answer.Refused refused
+                && actual instanceof Response.Refused refused
                 && refused.text().equals(DUPLICATE_KEY);
         if (by) {
             met.merge("a key changes at most once a revision: etcd overlooks some of these", 1, Integer::sum);
@@ -61,7 +61,7 @@ final class AllowedDifferences {
         return by;
     }
 
-    /** Whether the subject's answer decides if the oracle may be asked. */
+    /** Whether the subject's response decides if the oracle may be asked. */
     static boolean mayRefuseByDesign(Message request) {
         return request instanceof TxnRequest txn && KeyChangedTwice.mayPassInEtcd(txn);
     }

@@ -41,9 +41,9 @@ final class AuthCalls implements AutoCloseable {
     }
 
     /** @param user empty: nobody; one who never logged in shows a token that the server did not give */
-    <Q extends Message, R extends Message> Answer call(String user, MethodDescriptor<Q, R> method, Q request) {
+    <Q extends Message, R extends Message> Response call(String user, MethodDescriptor<Q, R> method, Q request) {
         try {
-            return new Answer.Given(ClientCalls.blockingUnaryCall(
+            return new Response.Given(ClientCalls.blockingUnaryCall(
                     as(user.isEmpty() ? null : tokens.getOrDefault(user, "never.1")),
                     method,
                     CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS),
@@ -51,26 +51,26 @@ final class AuthCalls implements AutoCloseable {
         } catch (StatusRuntimeException e) {
             Status status = e.getStatus();
             String text = status.getDescription();
-            return new Answer.Refused(status.getCode(), text == null ? "" : text);
+            return new Response.Refused(status.getCode(), text == null ? "" : text);
         }
     }
 
-    /** The first answer of a method of any kind, streams among them, which are left then. */
-    <Q extends Message, R extends Message> Answer first(String user, MethodDescriptor<Q, R> method, Q request) {
-        CompletableFuture<Answer> first = new CompletableFuture<>();
+    /** The first response of a method of any kind, streams among them, which are left then. */
+    <Q extends Message, R extends Message> Response first(String user, MethodDescriptor<Q, R> method, Q request) {
+        CompletableFuture<Response> first = new CompletableFuture<>();
         ClientCall<Q, R> call = as(user.isEmpty() ? null : tokens.getOrDefault(user, "never.1"))
                 .newCall(method, CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(R message) {
-                        first.complete(new Answer.Given(message));
+                        first.complete(new Response.Given(message));
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         String text = status.getDescription();
-                        first.complete(new Answer.Refused(status.getCode(), text == null ? "" : text));
+                        first.complete(new Response.Refused(status.getCode(), text == null ? "" : text));
                     }
                 },
                 new Metadata());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random calls of random users, with auth on and off, get the same answers as from a real etcd. That includes the text of
+ * Random calls of random users, with auth on and off, get the same responses as from a real etcd. That includes the text of
  * a failed log-in, which other servers of etcd's API get wrong.
  */
 @Tag("full")
@@ -62,16 +62,16 @@ class AuthDifferentialTest {
             AuthCalls subject,
             Deque<String> last,
             boolean again) {
-        Answer expected = oracle.call(step.user(), step.method(), step.request());
-        Answer actual = subject.call(step.user(), step.method(), step.request());
+        Response expected = oracle.call(step.user(), step.method(), step.request());
+        Response actual = subject.call(step.user(), step.method(), step.request());
         if (step.request() instanceof AuthenticateRequest logIn) {
             expected = tokenKept(expected, logIn.getName(), oracle);
             actual = tokenKept(actual, logIn.getName(), subject);
         }
-        if (expected instanceof Answer.Refused refused && refused.code() == Status.Code.UNAUTHENTICATED) {
+        if (expected instanceof Response.Refused refused && refused.code() == Status.Code.UNAUTHENTICATED) {
             generator.refused(step.user());
         }
-        outcomes.merge(expected instanceof Answer.Refused refused ? refused.text() : "answered", 1, Integer::sum);
+        outcomes.merge(expected instanceof Response.Refused refused ? refused.text() : "answered", 1, Integer::sum);
         String line = step + " -> " + expected;
         boolean same = Revisions.comparable(expected, 0).equals(Revisions.comparable(actual, 0))
                 || isUserWithoutPassword(expected, actual)
@@ -94,35 +94,35 @@ class AuthDifferentialTest {
     }
 
     /** Tokens are random: each server's is kept for its own later calls. */
-    private static Answer tokenKept(Answer answer, String user, AuthCalls calls) {
-        if (answer instanceof Answer.Given given && given.message() instanceof AuthenticateResponse response) {
-            calls.keepToken(user, response.getToken());
-            return new Answer.Given(response.toBuilder().clearToken().build());
+    private static Response tokenKept(Response response, String user, AuthCalls calls) {
+        if (response instanceof Response.Given given && given.message() instanceof AuthenticateResponse loggedIn) {
+            calls.keepToken(user, loggedIn.getToken());
+            return new Response.Given(loggedIn.toBuilder().clearToken().build());
         }
-        return answer;
+        return response;
     }
 
     /** Of a range that ends before it begins: the shape of a tree decides in etcd who may ask for it. */
-    private static boolean isNothing(Answer answer) {
-        return answer.equals(new Answer.Refused(Status.Code.PERMISSION_DENIED, "etcdserver: permission denied"))
-                || (answer instanceof Answer.Given given
+    private static boolean isNothing(Response response) {
+        return response.equals(new Response.Refused(Status.Code.PERMISSION_DENIED, "etcdserver: permission denied"))
+                || (response instanceof Response.Given given
                         && given.message() instanceof RangeResponse range
                         && range.getKvsCount() == 0
                         && range.getCount() == 0);
     }
 
     /** Anybody may ask whether auth is on. Only etcd refuses a caller who also sends an invalid token. */
-    private static boolean isAnsweredDespiteItsToken(Answer expected, Answer actual) {
-        return expected instanceof Answer.Refused refused
+    private static boolean isAnsweredDespiteItsToken(Response expected, Response actual) {
+        return expected instanceof Response.Refused refused
                 && refused.code() == Status.Code.UNAUTHENTICATED
-                && actual instanceof Answer.Given;
+                && actual instanceof Response.Given;
     }
 
     /** Where no password is right, etcd says why, as code Unknown; Lockstep tells nobody which users there are. */
-    private static boolean isUserWithoutPassword(Answer expected, Answer actual) {
-        return expected.equals(new Answer.Refused(
+    private static boolean isUserWithoutPassword(Response expected, Response actual) {
+        return expected.equals(new Response.Refused(
                         Status.Code.UNKNOWN, "auth: authentication failed, password was given for no password user"))
-                && actual.equals(new Answer.Refused(
+                && actual.equals(new Response.Refused(
                         Status.Code.INVALID_ARGUMENT,
                         "etcdserver: authentication failed, invalid user ID or password"));
     }

@@ -58,7 +58,7 @@ final class AuthSteps {
     record Step<Q extends Message, R extends Message>(String user, MethodDescriptor<Q, R> method, Q request) {
         @Override
         public String toString() {
-            return "as \"" + user + "\": " + method.getBareMethodName() + " " + new Answer.Given(request).toString();
+            return "as \"" + user + "\": " + method.getBareMethodName() + " " + new Response.Given(request).toString();
         }
     }
 
@@ -146,7 +146,7 @@ final class AuthSteps {
         } else if (kind < 34) {
             return change(asker());
         } else if (kind < 42) {
-            return look(asker());
+            return query(asker());
         }
         return keys(chance(0.75) ? pick(PLAIN_USERS) : asker());
     }
@@ -264,7 +264,7 @@ final class AuthSteps {
         return grant.setPerm(permission).build();
     }
 
-    private Step<?, ?> look(String as) {
+    private Step<?, ?> query(String as) {
         return switch (random.nextInt(5)) {
             case 0 -> new Step<>(as, AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
             case 1 -> new Step<>(as, AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());

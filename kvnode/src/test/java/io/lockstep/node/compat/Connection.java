@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** One connection with plain stubs: nothing of a client library stands between the request and the answer. */
+/** One connection with plain stubs: nothing of a client library stands between the request and the response. */
 final class Connection implements Target, AutoCloseable {
     private static final long DEADLINE_SECONDS = 20;
 
@@ -33,7 +33,7 @@ final class Connection implements Target, AutoCloseable {
     Connection(String host, int port) {
         channel = NettyChannelBuilder.forAddress(host, port)
                 .usePlaintext()
-                // Answers are only handed on, which needs no thread of its own.
+                // Responses are only handed on, which needs no thread of its own.
                 .directExecutor()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
@@ -43,7 +43,7 @@ final class Connection implements Target, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Answer> ask(Message request) {
+    public CompletableFuture<Response> ask(Message request) {
         KVGrpc.KVStub bounded = kv.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
         if (request instanceof RangeRequest range) {
             return answer(range, bounded::range);
@@ -67,19 +67,19 @@ final class Connection implements Target, AutoCloseable {
                         "no call takes a " + request.getDescriptorForType().getFullName()));
     }
 
-    static <Q, M extends Message> CompletableFuture<Answer> answer(Q request, BiConsumer<Q, StreamObserver<M>> call) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+    static <Q, M extends Message> CompletableFuture<Response> answer(Q request, BiConsumer<Q, StreamObserver<M>> call) {
+        CompletableFuture<Response> response = new CompletableFuture<>();
         call.accept(request, new StreamObserver<>() {
             @Override
             public void onNext(M message) {
-                answer.complete(new Answer.Given(message));
+                response.complete(new Response.Given(message));
             }
 
             @Override
             public void onError(Throwable error) {
                 Status status = Status.fromThrowable(error);
                 String text = status.getDescription();
-                answer.complete(new Answer.Refused(status.getCode(), text == null ? "" : text));
+                response.complete(new Response.Refused(status.getCode(), text == null ? "" : text));
             }
 
             @Override
@@ -87,7 +87,7 @@ final class Connection implements Target, AutoCloseable {
                 // The one message of these calls came before.
             }
         });
-        return answer;
+        return response;
     }
 
     /** Asks for the status, giving up after a second: for waiting until a server is there. */

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 final class Coverage {
     private final Map<String, Integer> counts = new TreeMap<>();
 
-    void count(Message request, Answer answer) {
-        String outcome = answer instanceof Answer.Refused refused ? refused.toString() : "answered";
+    void count(Message request, Response response) {
+        String outcome = response instanceof Response.Refused refused ? refused.toString() : "answered";
         counts.merge(request.getDescriptorForType().getName() + " " + outcome, 1, Integer::sum);
     }
 

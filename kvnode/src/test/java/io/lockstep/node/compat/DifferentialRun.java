@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
 /**
- * Sends the same random steps to the oracle and to the subject and stops at the first answer that differs; then looks for the fewest steps
+ * Sends the same random steps to the oracle and to the subject and stops at the first response that differs; then looks for the fewest steps
  * that still end in a difference. Each run begins by emptying and compacting both stores, so runs can follow each other on one server.
  */
 final class DifferentialRun {
@@ -48,8 +48,8 @@ final class DifferentialRun {
         return this;
     }
 
-    /** One step and the two answers, with revisions counted from the base. */
-    record Exchange(Message request, Answer expected, Answer actual) {}
+    /** One step and the two responses, with revisions counted from the base. */
+    record Exchange(Message request, Response expected, Response actual) {}
 
     /**
      * The steps whose last one was answered differently.
@@ -57,7 +57,7 @@ final class DifferentialRun {
      * @param same how many steps, of all seeds, were answered the same before
      */
     record Mismatch(long seed, int step, int same, Exchange last, List<Message> shortest, Exchange shortestLast) {
-        /** Seed, number, request and answers, and the shortest list of steps that was found to end in a difference. */
+        /** Seed, number, request and responses, and the shortest list of steps that was found to end in a difference. */
         String describe() {
             StringBuilder text = new StringBuilder("seed " + seed + ", step " + step
                     + " was answered differently, after " + same + " that were answered the same\n");
@@ -78,11 +78,11 @@ final class DifferentialRun {
         }
 
         private static String format(Message request) {
-            return new Answer.Given(Revisions.absolute(request, 0)).toString();
+            return new Response.Given(Revisions.absolute(request, 0)).toString();
         }
     }
 
-    /** Runs the steps of one seed; empty when every answer was the same. */
+    /** Runs the steps of one seed; empty when every response was the same. */
     Optional<Mismatch> run(long seed, int stepCount) {
         StepGenerator generator = generators.apply(seed);
         long oracleBase = empty(oracle);
@@ -114,14 +114,14 @@ final class DifferentialRun {
 
     /** Empty if the oracle was not asked: see {@link AllowedDifferences}. */
     private Optional<Exchange> exchange(Message request, long oracleBase, long subjectBase) {
-        CompletableFuture<Answer> fromSubject = subject.ask(Revisions.absolute(request, subjectBase));
+        CompletableFuture<Response> fromSubject = subject.ask(Revisions.absolute(request, subjectBase));
         // What the subject refuses by design the oracle must not do; anything else both do at once.
         if (AllowedDifferences.mayRefuseByDesign(request) && allowed.refusesByDesign(request, fromSubject.join())) {
             return Optional.empty();
         }
-        Answer expected = Revisions.comparable(oracle.call(Revisions.absolute(request, oracleBase)), oracleBase);
-        Answer actual = Revisions.comparable(fromSubject.join(), subjectBase);
-        if (expected instanceof Answer.Refused refused && refused.code() == Status.Code.UNAVAILABLE) {
+        Response expected = Revisions.comparable(oracle.call(Revisions.absolute(request, oracleBase)), oracleBase);
+        Response actual = Revisions.comparable(fromSubject.join(), subjectBase);
+        if (expected instanceof Response.Refused refused && refused.code() == Status.Code.UNAVAILABLE) {
             throw new IllegalStateException("the oracle is gone (" + refused + ") after " + request);
         }
         return Optional.of(new Exchange(request, expected, actual));
@@ -133,7 +133,7 @@ final class DifferentialRun {
 
     /** Disarms, revokes, deletes and compacts everything; returns the revision that the store stands at. */
     private static long empty(Target target) {
-        if (target.call(AlarmRequest.getDefaultInstance()) instanceof Answer.Given alarms) {
+        if (target.call(AlarmRequest.getDefaultInstance()) instanceof Response.Given alarms) {
             for (AlarmMember alarm : ((AlarmResponse) alarms.message()).getAlarmsList()) {
                 target.call(AlarmRequest.newBuilder()
                         .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
@@ -142,13 +142,13 @@ final class DifferentialRun {
                         .build());
             }
         }
-        if (target.call(LeaseLeasesRequest.getDefaultInstance()) instanceof Answer.Given leases) {
+        if (target.call(LeaseLeasesRequest.getDefaultInstance()) instanceof Response.Given leases) {
             for (LeaseStatus lease : ((LeaseLeasesResponse) leases.message()).getLeasesList()) {
                 target.call(LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
             }
         }
         target.call(Requests.deleteEverything());
-        if (!(target.call(Requests.everything()) instanceof Answer.Given given)) {
+        if (!(target.call(Requests.everything()) instanceof Response.Given given)) {
             throw new IllegalStateException("a read of everything was refused: " + target.call(Requests.everything()));
         }
         long revision = ((RangeResponse) given.message()).getHeader().getRevision();

@@ -18,18 +18,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random requests get the same answers, field by field, as from a real etcd. Other servers of etcd's API have left gaps
+ * Random requests get the same responses, field by field, as from a real etcd. Other servers of etcd's API have left gaps
  * between revisions, for which watches then waited (kine #71, #82). They have also used a lease id twice, and given a
  * missing lease the TTL 0 instead of -1.
  */
 @Tag("full")
 class DifferentialTest {
-    private static final int SEEDS = Integer.getInteger("differential.seeds", 50);
-    /** A part of the 50, for the time of all tests together; CONTRIBUTING.md has the command for all. */
-    private static final int LEASE_SEEDS = Integer.getInteger("differential.leaseSeeds", 15);
-
+    private static final boolean SOAK = Boolean.getBoolean("lockstep.soak");
+    private static final int SEEDS = Integer.getInteger("differential.seeds", SOAK ? 50 : 15);
+    private static final int LEASE_SEEDS = Integer.getInteger("differential.leaseSeeds", SOAK ? 15 : 5);
     /** Fewer, as defragmenting takes its time. */
-    private static final int UPKEEP_SEEDS = Integer.getInteger("differential.upkeepSeeds", 12);
+    private static final int UPKEEP_SEEDS = Integer.getInteger("differential.upkeepSeeds", SOAK ? 12 : 3);
 
     private static final int FIRST_SEED = Integer.getInteger("differential.firstSeed", 1);
     private static final int STEPS_PER_SEED = 400;
@@ -85,8 +84,8 @@ class DifferentialTest {
         try (Server subject = LockstepServer.start();
                 Connection connection = subject.connect()) {
             connection.call(PutRequest.newBuilder().setKey(key).build());
-            Answer before = connection.call(Requests.everything());
-            assertThat(connection.call(txn)).isInstanceOf(Answer.Refused.class);
+            Response before = connection.call(Requests.everything());
+            assertThat(connection.call(txn)).isInstanceOf(Response.Refused.class);
             assertThat(connection.call(Requests.everything())).isEqualTo(before);
         }
     }

@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Answers about leases that differ only in what is left of their time, by little; or in an order that is an accident in
+ * Responses about leases that differ only in what is left of their time, by little; or in an order that is an accident in
  * etcd: its keys come out of a map, its leases by ends that are compared in parts of a second.
  */
 final class EqualButForTime {
@@ -19,8 +19,8 @@ final class EqualButForTime {
     private EqualButForTime() {}
 
     static boolean test(DifferentialRun.Exchange exchange) {
-        if (!(exchange.expected() instanceof Answer.Given expected)
-                || !(exchange.actual() instanceof Answer.Given actual)) {
+        if (!(exchange.expected() instanceof Response.Given expected)
+                || !(exchange.actual() instanceof Response.Given actual)) {
             return false;
         }
         Message one = expected.message();
@@ -35,15 +35,15 @@ final class EqualButForTime {
                 && sorted(left).equals(sorted(right));
     }
 
-    private static LeaseTimeToLiveResponse timeless(LeaseTimeToLiveResponse answer) {
-        List<ByteString> keys = new ArrayList<>(answer.getKeysList());
+    private static LeaseTimeToLiveResponse timeless(LeaseTimeToLiveResponse response) {
+        List<ByteString> keys = new ArrayList<>(response.getKeysList());
         keys.sort(ByteString.unsignedLexicographicalComparator());
-        return answer.toBuilder().clearTTL().clearKeys().addAllKeys(keys).build();
+        return response.toBuilder().clearTTL().clearKeys().addAllKeys(keys).build();
     }
 
-    private static LeaseLeasesResponse sorted(LeaseLeasesResponse answer) {
-        List<LeaseStatus> leases = new ArrayList<>(answer.getLeasesList());
+    private static LeaseLeasesResponse sorted(LeaseLeasesResponse response) {
+        List<LeaseStatus> leases = new ArrayList<>(response.getLeasesList());
         leases.sort(Comparator.comparingLong(LeaseStatus::getID));
-        return answer.toBuilder().clearLeases().addAllLeases(leases).build();
+        return response.toBuilder().clearLeases().addAllLeases(leases).build();
     }
 }

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Answers that differ only in the order of keys that the requested sort holds for equal. etcd's sort is not stable, so
+ * Responses that differ only in the order of keys that the requested sort holds for equal. etcd's sort is not stable, so
  * among equals its order, and with a limit its choice, is an accident; ours is by key.
  */
 final class EqualInOrder {
     private EqualInOrder() {}
 
     static boolean test(DifferentialRun.Exchange exchange) {
-        return exchange.expected() instanceof Answer.Given expected
-                && exchange.actual() instanceof Answer.Given actual
+        return exchange.expected() instanceof Response.Given expected
+                && exchange.actual() instanceof Response.Given actual
                 && same(exchange.request(), expected.message(), actual.message());
     }
 
@@ -54,7 +54,7 @@ final class EqualInOrder {
         return sameOrder && sameKeys;
     }
 
-    private static List<Object> ranks(RangeRequest request, RangeResponse answer) {
+    private static List<Object> ranks(RangeRequest request, RangeResponse response) {
         Function<KeyValue, Object> rank = switch (request.getSortTarget()) {
             case VERSION -> KeyValue::getVersion;
             case CREATE -> KeyValue::getCreateRevision;
@@ -62,11 +62,11 @@ final class EqualInOrder {
             case VALUE -> KeyValue::getValue;
             case KEY, UNRECOGNIZED -> KeyValue::getKey;
         };
-        return answer.getKvsList().stream().map(rank).toList();
+        return response.getKvsList().stream().map(rank).toList();
     }
 
-    private static List<KeyValue> keys(RangeResponse answer) {
-        return answer.getKvsList().stream()
+    private static List<KeyValue> keys(RangeResponse response) {
+        return response.getKvsList().stream()
                 .sorted((a, b) -> ByteString.unsignedLexicographicalComparator().compare(a.getKey(), b.getKey()))
                 .toList();
     }

@@ -237,11 +237,11 @@ final class EtcdSample {
     }
 
     private void describeEvents(long from, long to, List<String> lines) {
-        BlockingQueue<WatchResponse> answers = new LinkedBlockingQueue<>();
+        BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
         StreamObserver<WatchRequest> watch = WatchGrpc.newStub(channel).watch(new StreamObserver<>() {
             @Override
-            public void onNext(WatchResponse answer) {
-                answers.add(answer);
+            public void onNext(WatchResponse response) {
+                responses.add(response);
             }
 
             @Override
@@ -258,9 +258,9 @@ final class EtcdSample {
                         .setPrevKv(true))
                 .build());
         for (long seen = 0; seen < to; ) {
-            WatchResponse answer = Uninterruptibles.takeUninterruptibly(answers);
-            assertThat(answer.getCanceled()).isFalse();
-            for (Event event : answer.getEventsList()) {
+            WatchResponse response = Uninterruptibles.takeUninterruptibly(responses);
+            assertThat(response.getCanceled()).isFalse();
+            for (Event event : response.getEventsList()) {
                 lines.add("event " + line(event));
                 seen = event.getKv().getModRevision();
             }

@@ -43,7 +43,7 @@ class FollowedEtcdTest {
     }
 
     private static Message given(Connection to, Message request) {
-        return ((Answer.Given) to.call(request)).message();
+        return ((Response.Given) to.call(request)).message();
     }
 
     /** Puts with and without leases, deletions, and transactions of several puts. */

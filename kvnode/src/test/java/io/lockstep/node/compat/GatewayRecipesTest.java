@@ -61,12 +61,12 @@ class GatewayRecipesTest {
 
     @Test
     void everyStep_isAnsweredTheSame() throws Exception {
-        compare(STEPS, answer -> answer);
+        compare(STEPS, response -> response);
     }
 
     @Test
     void everyStepAskedAgain_isAnsweredTheSameButForRevisions() throws Exception {
-        compare(STEPS_ASKED_AGAIN, answer -> answer.replaceAll("\"(\\w*revision|rev)\":\"\\d+\"", "\"$1\":N"));
+        compare(STEPS_ASKED_AGAIN, response -> response.replaceAll("\"(\\w*revision|rev)\":\"\\d+\"", "\"$1\":N"));
     }
 
     private static void compare(List<String> steps, UnaryOperator<String> compared) throws Exception {
@@ -74,8 +74,8 @@ class GatewayRecipesTest {
         try (Server oracle = EtcdServer.start(Servers.etcdOrSkip());
                 Server subject = Servers.startSubject()) {
             for (String step : steps) {
-                String expected = compared.apply(answer(oracle, step));
-                String actual = compared.apply(answer(subject, step));
+                String expected = compared.apply(response(oracle, step));
+                String actual = compared.apply(response(subject, step));
                 if (!expected.equals(actual)) {
                     differences.add(step + "\n  " + expected + "\n  " + actual);
                 }
@@ -84,14 +84,14 @@ class GatewayRecipesTest {
         assertThat(differences).as("\n" + String.join("\n", differences)).isEmpty();
     }
 
-    private static String answer(Server server, String step) throws Exception {
+    private static String response(Server server, String step) throws Exception {
         String[] parts = step.split(" ", 2);
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/v3/" + parts[0]))
                 .timeout(Duration.ofSeconds(20))
                 .POST(HttpRequest.BodyPublishers.ofString(parts[1]))
                 .build();
-        HttpResponse<String> answer = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        String body = answer.body()
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        String body = response.body()
                 .replaceAll("\\s", "")
                 .replaceAll("\"(cluster_id|member_id|raft_term)\":\"\\d+\"", "\"$1\":N")
                 .replaceAll("\"(served|staleness_millis)\":\"?\\w+\"?,?", "")
@@ -99,6 +99,6 @@ class GatewayRecipesTest {
                 // In errors, what etcd's releases have and Debian's build of it does not.
                 .replaceAll("\"(error|http_status)\":\"([^\"\\\\]|\\\\.)*\",|\"(grpc_code|http_code)\":\\d+,", "")
                 .replace(",}", "}");
-        return answer.statusCode() + " " + body;
+        return response.statusCode() + " " + body;
     }
 }

@@ -90,8 +90,8 @@ class JetcdLeaseTest {
         CompletableFuture<Throwable> end = new CompletableFuture<>();
         CloseableClient keeper = leases.keepAlive(lease, new StreamObserver<>() {
             @Override
-            public void onNext(LeaseKeepAliveResponse answer) {
-                ttls.add(answer.getTTL());
+            public void onNext(LeaseKeepAliveResponse response) {
+                ttls.add(response.getTTL());
             }
 
             @Override

@@ -113,10 +113,11 @@ class JetcdSecuredTest {
     void client_withoutACertificate_isRefused() throws Exception {
         try (SecuredNode node = new SecuredNode(directory);
                 Client client = client(node, "").build()) {
-            CompletableFuture<?> answer = client.getKVClient().get(bytes("a"));
+            CompletableFuture<?> response = client.getKVClient().get(bytes("a"));
 
-            assertThatThrownBy(() -> answer.get(5, TimeUnit.SECONDS)).isInstanceOf(Exception.class);
-            assertThat(answer.isDone() && !answer.isCompletedExceptionally()).isFalse();
+            assertThatThrownBy(() -> response.get(5, TimeUnit.SECONDS)).isInstanceOf(Exception.class);
+            assertThat(response.isDone() && !response.isCompletedExceptionally())
+                    .isFalse();
         }
     }
 

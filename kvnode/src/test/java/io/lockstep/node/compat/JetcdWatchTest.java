@@ -58,7 +58,7 @@ class JetcdWatchTest {
                 .withPrevKV(true)
                 .build();
         try (Watch.Watcher ignored = client.getWatchClient()
-                .watch(bytes("w/"), option, (WatchResponse answer) -> events.addAll(answer.getEvents()))) {
+                .watch(bytes("w/"), option, (WatchResponse response) -> events.addAll(response.getEvents()))) {
             await().until(() -> events.size() == 1);
             kv.put(bytes("w/a"), bytes("2")).get(60, TimeUnit.SECONDS);
             kv.put(bytes("x"), bytes("not watched")).get(60, TimeUnit.SECONDS);
@@ -82,7 +82,7 @@ class JetcdWatchTest {
         List<Throwable> errors = new CopyOnWriteArrayList<>();
         WatchOption option = WatchOption.builder().withRevision(1).build();
         try (Watch.Watcher ignored =
-                client.getWatchClient().watch(bytes("c"), option, Watch.listener(answer -> {}, errors::add))) {
+                client.getWatchClient().watch(bytes("c"), option, Watch.listener(response -> {}, errors::add))) {
             await().until(() -> !errors.isEmpty());
         }
         assertThat(errors.get(0)).isInstanceOf(CompactedException.class);
@@ -101,7 +101,7 @@ class JetcdWatchTest {
         for (int i = 0; i < 100; i++) {
             WatchOption option = WatchOption.builder().withRevision(from).build();
             watchers.add(client.getWatchClient()
-                    .watch(bytes("m/" + i), option, (WatchResponse answer) -> events.addAll(answer.getEvents())));
+                    .watch(bytes("m/" + i), option, (WatchResponse response) -> events.addAll(response.getEvents())));
         }
         for (int i = 0; i < 100; i++) {
             client.getKVClient().put(bytes("m/" + i), bytes("1")).get(60, TimeUnit.SECONDS);

@@ -80,7 +80,7 @@ class KubernetesUseTest {
         assertThat(text(there.getValue())).isEqualTo("v1");
 
         assertThat(update(kv, pod, "v2", there.getModRevision()).isSucceeded()).isTrue();
-        // Whoever knew an older one is told of the newer one in the same answer.
+        // Whoever knew an older one is told of the newer one in the same response.
         TxnResponse late = update(kv, pod, "v2 as well", there.getModRevision());
         assertThat(late.isSucceeded()).isFalse();
         KeyValue newer = onlyOne(late);
@@ -146,7 +146,7 @@ class KubernetesUseTest {
     }
 
     private static void watchBehindTheList(Client client, long listedAt) throws Exception {
-        List<WatchResponse> answers = new CopyOnWriteArrayList<>();
+        List<WatchResponse> responses = new CopyOnWriteArrayList<>();
         WatchOption option = WatchOption.builder()
                 .isPrefix(true)
                 .withRevision(listedAt + 1)
@@ -154,9 +154,9 @@ class KubernetesUseTest {
                 .withProgressNotify(true)
                 .withRequireLeader(true)
                 .build();
-        try (Watch.Watcher watcher = client.getWatchClient().watch(bytes(PODS), option, answers::add)) {
-            await().until(() -> events(answers).size() == 2);
-            List<WatchEvent> missed = events(answers);
+        try (Watch.Watcher watcher = client.getWatchClient().watch(bytes(PODS), option, responses::add)) {
+            await().until(() -> events(responses).size() == 2);
+            List<WatchEvent> missed = events(responses);
             assertThat(text(missed.get(0).getKeyValue().getKey())).isEqualTo(PODS + "2-later");
             assertThat(missed.get(1).getEventType()).isEqualTo(WatchEvent.EventType.DELETE);
             assertThat(missed.get(1).getKeyValue().getModRevision()).isEqualTo(listedAt + 2);
@@ -168,11 +168,11 @@ class KubernetesUseTest {
                     .getRevision();
             await().pollInterval(50, TimeUnit.MILLISECONDS).until(() -> {
                 watcher.requestProgress();
-                return answers.stream()
-                        .anyMatch(answer ->
-                                answer.isProgressNotify() && answer.getHeader().getRevision() >= elsewhere);
+                return responses.stream()
+                        .anyMatch(response -> response.isProgressNotify()
+                                && response.getHeader().getRevision() >= elsewhere);
             });
-            assertThat(events(answers)).hasSize(2);
+            assertThat(events(responses)).hasSize(2);
         }
     }
 
@@ -188,10 +188,10 @@ class KubernetesUseTest {
                     .Else(Op.get(key, GetOption.DEFAULT))
                     .commit());
         }
-        List<TxnResponse> answers = List.of(done(both.get(0)), done(both.get(1)));
-        assertThat(answers).extracting(TxnResponse::isSucceeded).containsExactlyInAnyOrder(true, false);
-        TxnResponse loser = answers.stream()
-                .filter(answer -> !answer.isSucceeded())
+        List<TxnResponse> responses = List.of(done(both.get(0)), done(both.get(1)));
+        assertThat(responses).extracting(TxnResponse::isSucceeded).containsExactlyInAnyOrder(true, false);
+        TxnResponse loser = responses.stream()
+                .filter(response -> !response.isSucceeded())
                 .findFirst()
                 .orElseThrow();
         assertThat(text(onlyOne(loser).getValue())).isEqualTo(Long.toString(revision));
@@ -230,8 +230,10 @@ class KubernetesUseTest {
         return refused.getGetResponses().get(0).getKvs().get(0);
     }
 
-    private static List<WatchEvent> events(List<WatchResponse> answers) {
-        return answers.stream().flatMap(answer -> answer.getEvents().stream()).toList();
+    private static List<WatchEvent> events(List<WatchResponse> responses) {
+        return responses.stream()
+                .flatMap(response -> response.getEvents().stream())
+                .toList();
     }
 
     private static List<String> keys(GetResponse response) {

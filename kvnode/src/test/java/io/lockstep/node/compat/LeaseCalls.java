@@ -23,7 +23,7 @@ final class LeaseCalls {
                 || request instanceof LeaseKeepAliveRequest;
     }
 
-    static CompletableFuture<Answer> ask(LeaseGrpc.LeaseStub leases, Message request) {
+    static CompletableFuture<Response> ask(LeaseGrpc.LeaseStub leases, Message request) {
         return switch (request) {
             case LeaseGrantRequest grant -> Connection.answer(grant, leases::leaseGrant);
             case LeaseRevokeRequest revoke -> Connection.answer(revoke, leases::leaseRevoke);

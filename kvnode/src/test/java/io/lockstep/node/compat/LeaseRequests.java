@@ -71,10 +71,10 @@ final class LeaseRequests {
                 .build();
     }
 
-    void observe(Message request, Answer answer) {
+    void observe(Message request, Response response) {
         toRevoke = 0;
         if (request instanceof LeaseGrantRequest grant
-                && answer instanceof Answer.Given given
+                && response instanceof Response.Given given
                 && given.message() instanceof LeaseGrantResponse granted) {
             newest = grant.getID();
             toRevoke = granted.getTTL() < 100 ? grant.getID() : 0;

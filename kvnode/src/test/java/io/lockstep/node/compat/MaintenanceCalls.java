@@ -19,12 +19,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The calls of operators, and what of their answers two right servers have in common. */
+/** The calls of operators, and what of their responses two right servers have in common. */
 final class MaintenanceCalls {
     private MaintenanceCalls() {}
 
     /** Empty: no call of operators takes it. */
-    static Optional<CompletableFuture<Answer>> ask(Channel channel, Message request, long deadlineSeconds) {
+    static Optional<CompletableFuture<Response>> ask(Channel channel, Message request, long deadlineSeconds) {
         MaintenanceGrpc.MaintenanceStub maintenance =
                 MaintenanceGrpc.newStub(channel).withDeadlineAfter(deadlineSeconds, TimeUnit.SECONDS);
         return switch (request) {
@@ -43,8 +43,8 @@ final class MaintenanceCalls {
     }
 
     /** Sizes, ids and addresses differ between any two servers: what is left of them is whether they fit together. */
-    static Message comparable(Message answer) {
-        if (answer instanceof StatusResponse status) {
+    static Message comparable(Message response) {
+        if (response instanceof StatusResponse status) {
             return StatusResponse.newBuilder()
                     .setHeader(status.getHeader())
                     .setVersion(status.getVersion().replaceFirst("\\.\\d+$", ""))
@@ -57,7 +57,7 @@ final class MaintenanceCalls {
                     .addAllErrors(errors(status))
                     .setIsLearner(status.getIsLearner())
                     .build();
-        } else if (answer instanceof MemberListResponse list) {
+        } else if (response instanceof MemberListResponse list) {
             MemberListResponse.Builder comparable =
                     MemberListResponse.newBuilder().setHeader(list.getHeader());
             for (Member member : list.getMembersList()) {
@@ -71,7 +71,7 @@ final class MaintenanceCalls {
             }
             return comparable.build();
         }
-        return answer;
+        return response;
     }
 
     /** Go's protobuf puts one or two spaces between fields, depending on the build. */

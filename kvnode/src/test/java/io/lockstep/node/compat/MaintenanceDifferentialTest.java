@@ -36,7 +36,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Alarms and what they forbid, and the other calls of operators: the same answers as a real etcd. */
+/** Alarms and what they forbid, and the other calls of operators: the same responses as a real etcd. */
 @Tag("full")
 class MaintenanceDifferentialTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
@@ -49,7 +49,7 @@ class MaintenanceDifferentialTest {
         List<Call> calls = calls();
         try (Server subject = Servers.startSubject();
                 Server oracle = EtcdServer.start(etcd)) {
-            assertThat(answers(calls, subject.endpoint())).isEqualTo(answers(calls, oracle.endpoint()));
+            assertThat(responses(calls, subject.endpoint())).isEqualTo(responses(calls, oracle.endpoint()));
         }
         System.out.println("maintenance: " + calls.size() + " calls, no differences");
     }
@@ -192,15 +192,15 @@ class MaintenanceDifferentialTest {
         return putRequest(KEY, KEY);
     }
 
-    private static List<String> answers(List<Call> calls, String endpoint) {
+    private static List<String> responses(List<Call> calls, String endpoint) {
         ManagedChannel channel =
                 NettyChannelBuilder.forTarget(endpoint).usePlaintext().build();
         try {
-            List<String> answers = new ArrayList<>();
+            List<String> responses = new ArrayList<>();
             for (Call call : calls) {
-                answers.add(call.name() + " -> " + answer(call, channel));
+                responses.add(call.name() + " -> " + response(call, channel));
             }
-            return answers;
+            return responses;
         } finally {
             channel.shutdownNow();
             try {
@@ -212,7 +212,7 @@ class MaintenanceDifferentialTest {
     }
 
     /** Ids, terms and our own fields differ between any two servers. */
-    private static String answer(Call call, ManagedChannel channel) {
+    private static String response(Call call, ManagedChannel channel) {
         try {
             return call.how()
                     .apply(channel)

@@ -106,13 +106,13 @@ final class MaintenanceRequests {
                 || txn.getFailureList().stream().anyMatch(RequestOp::hasRequestTxn);
     }
 
-    void observe(Message request, Answer answer) {
+    void observe(Message request, Response response) {
         if (request instanceof AlarmRequest alarm
-                && answer instanceof Answer.Given given
-                && given.message() instanceof AlarmResponse response
-                && response.getAlarmsCount() > 0) {
+                && response instanceof Response.Given given
+                && given.message() instanceof AlarmResponse alarms
+                && alarms.getAlarmsCount() > 0) {
             switch (alarm.getAction()) {
-                case ACTIVATE -> raised = Optional.of(response.getAlarms(0));
+                case ACTIVATE -> raised = Optional.of(alarms.getAlarms(0));
                 case DEACTIVATE -> raised = Optional.empty();
                 case GET, UNRECOGNIZED -> {}
             }

@@ -66,9 +66,9 @@ class MetricsDifferentialTest {
             for (Message request : requests()) {
                 String etcdBefore = page(etcd);
                 String oursBefore = page(ours);
-                assertThat(toEtcd.call(request)).isInstanceOf(Answer.Given.class);
-                assertThat(toOurs.call(request)).isInstanceOf(Answer.Given.class);
-                // A read may be counted just after its answer has left.
+                assertThat(toEtcd.call(request)).isInstanceOf(Response.Given.class);
+                assertThat(toOurs.call(request)).isInstanceOf(Response.Given.class);
+                // A read may be counted just after its response has left.
                 await().pollDelay(Duration.ZERO)
                         .atMost(Server.START_TIMEOUT)
                         .untilAsserted(() -> assertThat(growth(ours, oursBefore))

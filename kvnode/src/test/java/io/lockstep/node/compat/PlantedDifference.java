@@ -15,26 +15,26 @@ import io.lockstep.api.TxnResponse;
 enum PlantedDifference {
     COUNT_STOPS_AT_LIMIT {
         @Override
-        Answer spoil(Message request, Answer answer) {
-            return answer instanceof Answer.Given given
+        Response spoil(Message request, Response response) {
+            return response instanceof Response.Given given
                             && given.message() instanceof RangeResponse range
                             && range.getMore()
-                    ? new Answer.Given(
+                    ? new Response.Given(
                             range.toBuilder().setCount(range.getKvsCount()).build())
-                    : answer;
+                    : response;
         }
     },
     VERSION_STARTS_AGAIN {
         @Override
-        Answer spoil(Message request, Answer answer) {
-            return answer instanceof Answer.Given given
+        Response spoil(Message request, Response response) {
+            return response instanceof Response.Given given
                             && given.message() instanceof RangeResponse range
                             && range.getKvsCount() > 0
                             && range.getKvs(0).getVersion() > 2
-                    ? new Answer.Given(range.toBuilder()
+                    ? new Response.Given(range.toBuilder()
                             .setKvs(0, range.getKvs(0).toBuilder().setVersion(1))
                             .build())
-                    : answer;
+                    : response;
         }
     },
     NOT_EQUAL_OF_ABSENT_VALUE_HOLDS {
@@ -55,9 +55,9 @@ enum PlantedDifference {
     },
     NESTED_TXN_TELLS_THE_WRONG_BRANCH {
         @Override
-        Answer spoil(Message request, Answer answer) {
-            if (!(answer instanceof Answer.Given given) || !(given.message() instanceof TxnResponse txn)) {
-                return answer;
+        Response spoil(Message request, Response response) {
+            if (!(response instanceof Response.Given given) || !(given.message() instanceof TxnResponse txn)) {
+                return response;
             }
             TxnResponse.Builder spoilt = txn.toBuilder();
             for (ResponseOp.Builder op : spoilt.getResponsesBuilderList()) {
@@ -65,31 +65,31 @@ enum PlantedDifference {
                     op.getResponseTxnBuilder().setSucceeded(!op.getResponseTxn().getSucceeded());
                 }
             }
-            return new Answer.Given(spoilt.build());
+            return new Response.Given(spoilt.build());
         }
     },
     SIGNED_ORDER_OF_DELETED_KEYS {
         @Override
-        Answer spoil(Message request, Answer answer) {
-            if (!(answer instanceof Answer.Given given)
+        Response spoil(Message request, Response response) {
+            if (!(response instanceof Response.Given given)
                     || !(given.message() instanceof DeleteRangeResponse delete)
                     || delete.getPrevKvsCount() < 2) {
-                return answer;
+                return response;
             }
             DeleteRangeResponse.Builder spoilt = delete.toBuilder().clearPrevKvs();
             delete.getPrevKvsList().stream()
                     .sorted((a, b) -> java.util.Arrays.compare(
                             a.getKey().toByteArray(), b.getKey().toByteArray()))
                     .forEach(spoilt::addPrevKvs);
-            return new Answer.Given(spoilt.build());
+            return new Response.Given(spoilt.build());
         }
     },
     ERROR_TEXT_WITHOUT_PREFIX {
         @Override
-        Answer spoil(Message request, Answer answer) {
-            return answer instanceof Answer.Refused refused && refused.code() == Status.Code.OUT_OF_RANGE
-                    ? new Answer.Refused(refused.code(), refused.text().replace("etcdserver: ", ""))
-                    : answer;
+        Response spoil(Message request, Response response) {
+            return response instanceof Response.Refused refused && refused.code() == Status.Code.OUT_OF_RANGE
+                    ? new Response.Refused(refused.code(), refused.text().replace("etcdserver: ", ""))
+                    : response;
         }
     },
     OLD_READ_IS_ANSWERED_FROM_NOW {
@@ -113,12 +113,12 @@ enum PlantedDifference {
         return request;
     }
 
-    Answer spoil(Message request, Answer answer) {
-        return answer;
+    Response spoil(Message request, Response response) {
+        return response;
     }
 
     /** The right server with this mistake in front of it. */
     Target in(Target right) {
-        return request -> right.ask(spoil(request)).thenApply(answer -> spoil(request, answer));
+        return request -> right.ask(spoil(request)).thenApply(response -> spoil(request, response));
     }
 }

@@ -41,35 +41,35 @@ enum PlantedLeaseDifference {
     },
     UNKNOWN_LEASE_HAS_NO_TIME {
         @Override
-        Answer spoil(Answer answer) {
-            return answer instanceof Answer.Given given
+        Response spoil(Response response) {
+            return response instanceof Response.Given given
                             && given.message() instanceof LeaseTimeToLiveResponse left
                             && left.getTTL() == -1
-                    ? new Answer.Given(left.toBuilder().setTTL(0).build())
-                    : answer;
+                    ? new Response.Given(left.toBuilder().setTTL(0).build())
+                    : response;
         }
     },
     KEPT_ALIVE_WITHOUT_BEING_THERE {
         @Override
-        Answer spoil(Answer answer) {
-            return answer instanceof Answer.Given given
+        Response spoil(Response response) {
+            return response instanceof Response.Given given
                             && given.message() instanceof LeaseKeepAliveResponse alive
                             && alive.getTTL() == 0
-                    ? new Answer.Given(alive.toBuilder().setTTL(100).build())
-                    : answer;
+                    ? new Response.Given(alive.toBuilder().setTTL(100).build())
+                    : response;
         }
     },
     KEY_OF_A_LEASE_IS_NOT_LISTED {
         @Override
-        Answer spoil(Answer answer) {
-            return answer instanceof Answer.Given given
+        Response spoil(Response response) {
+            return response instanceof Response.Given given
                             && given.message() instanceof LeaseTimeToLiveResponse left
                             && left.getKeysCount() > 2
-                    ? new Answer.Given(left.toBuilder()
+                    ? new Response.Given(left.toBuilder()
                             .clearKeys()
                             .addAllKeys(left.getKeysList().subList(1, left.getKeysCount()))
                             .build())
-                    : answer;
+                    : response;
         }
     };
 
@@ -77,8 +77,8 @@ enum PlantedLeaseDifference {
         return request;
     }
 
-    Answer spoil(Answer answer) {
-        return answer;
+    Response spoil(Response response) {
+        return response;
     }
 
     /** The right server with this mistake in front of it. */

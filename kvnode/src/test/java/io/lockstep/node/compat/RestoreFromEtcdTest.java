@@ -34,10 +34,10 @@ class RestoreFromEtcdTest {
     @TempDir
     Path temp;
 
-    private void assertRestoredAs(Path data, List<String> answers) throws Exception {
+    private void assertRestoredAs(Path data, List<String> responses) throws Exception {
         try (KvNode node = RestoredMember.from(data, Files.createTempDirectory(temp, "restored"))) {
             EtcdSample client = new EtcdSample(node.channel());
-            assertThat(client.describe()).containsExactlyElementsOf(answers);
+            assertThat(client.describe()).containsExactlyElementsOf(responses);
             client.logIn("reader").logIn("latecomer", "changed");
         }
     }
@@ -53,18 +53,18 @@ class RestoreFromEtcdTest {
                 sample.writeFirstPart();
                 byte[] early = Files.readAllBytes(EtcdRecording.save(sample, temp.resolve("early.db")));
                 sample.writeSecondPart();
-                List<String> answers = sample.describe();
+                List<String> responses = sample.describe();
                 Path snapshot = EtcdRecording.save(sample, temp.resolve("snapshot.db"));
                 assertThatThrownBy(() ->
                                 RestoredMember.into(temp.resolve("no"), false).from(directory))
                         .hasMessageContaining("is in use by a running etcd");
                 etcd.process().destroyForcibly().waitFor();
 
-                assertRestoredAs(snapshot, answers);
-                assertRestoredAs(directory, answers);
+                assertRestoredAs(snapshot, responses);
+                assertRestoredAs(directory, responses);
                 // Now the whole second part is only in the log.
                 Files.write(directory.resolve("member/snap/db"), early);
-                assertRestoredAs(directory, answers);
+                assertRestoredAs(directory, responses);
             } finally {
                 channel.shutdownNow();
             }

@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Revisions counted from where a run begins, so that the same steps can be sent again to servers that have moved on (to shrink a failure), or
- * to two servers that stand at different revisions. A request carries such a revision as ORIGIN + n until it is sent; in answers the base
- * is taken off. What else differs between two right answers (who answered, in which term) is taken out of the answers here too.
+ * to two servers that stand at different revisions. A request carries such a revision as ORIGIN + n until it is sent; in responses the base
+ * is taken off. What else differs between two right responses (who answered, in which term) is taken out of the responses here too.
  */
 final class Revisions {
     private static final long ORIGIN = 1L << 50;
@@ -39,12 +39,12 @@ final class Revisions {
                 (field, value) -> Math.abs(value - ORIGIN) < SPAN ? Math.max(value - ORIGIN + base, -SPAN) : value);
     }
 
-    /** The answer of a server at this base, without what may differ between servers. */
-    static Answer comparable(Answer answer, long base) {
-        if (!(answer instanceof Answer.Given given)) {
-            return answer;
+    /** The response of a server at this base, without what may differ between servers. */
+    static Response comparable(Response response, long base) {
+        if (!(response instanceof Response.Given given)) {
+            return response;
         }
-        return new Answer.Given(rewriteLongs(
+        return new Response.Given(rewriteLongs(
                 withoutIdentity(MaintenanceCalls.comparable(given.message())),
                 (field, value) -> REVISION_FIELDS.contains(field.getName()) && value > 0 ? value - base : value));
     }

@@ -44,7 +44,7 @@ interface Server extends AutoCloseable {
     private static boolean leads(Connection connection) {
         try {
             return connection.status(StatusRequest.getDefaultInstance()).getLeader() != 0
-                    && connection.call(Requests.everything()) instanceof Answer.Given;
+                    && connection.call(Requests.everything()) instanceof Response.Given;
         } catch (StatusRuntimeException e) {
             return false;
         }

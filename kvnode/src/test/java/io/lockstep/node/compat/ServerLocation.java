@@ -51,7 +51,7 @@ record ServerLocation(Path directory, int clientPort, int peerPort) {
         }
     }
 
-    /** In memory where the system has such a folder: these servers are compared by their answers, and a fsync says nothing. */
+    /** In memory where the system has such a folder: these servers are compared by their responses, and a fsync says nothing. */
     private static Path newDirectory() throws IOException {
         String prefix = "lockstep-compat-";
         return Files.isWritable(MEMORY) ? Files.createTempDirectory(MEMORY, prefix) : Files.createTempDirectory(prefix);

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Random requests from a seed, most of them valid, with revisions around those that exist. It learns the current revision from the answers of
+ * Random requests from a seed, most of them valid, with revisions around those that exist. It learns the current revision from the responses of
  * the oracle, so the same seed gives the same steps as long as the oracle answers the same.
  */
 final class StepGenerator {
@@ -104,10 +104,10 @@ final class StepGenerator {
     }
 
     /** Tells what the oracle answered, with revisions counted from the base. */
-    void observe(Message request, Answer answer) {
-        leases.ifPresent(with -> with.observe(request, answer));
-        upkeep.ifPresent(with -> with.observe(request, answer));
-        if (!(answer instanceof Answer.Given given)) {
+    void observe(Message request, Response response) {
+        leases.ifPresent(with -> with.observe(request, response));
+        upkeep.ifPresent(with -> with.observe(request, response));
+        if (!(response instanceof Response.Given given)) {
             return;
         }
         Object header =

@@ -86,12 +86,12 @@ class StoredByEtcdTest {
         "3.5.30, snapshot.db, snapshot.txt",
         "3.5.30, killed, killed.txt"
     })
-    void restored_answersAsEtcdDid_andKeepsWorking(String version, String data, String answers) throws IOException {
+    void restored_answersAsEtcdDid_andKeepsWorking(String version, String data, String responses) throws IOException {
         Path stored = EtcdSamples.unpack(version, temp.resolve(version));
         try (KvNode node = RestoredMember.from(stored.resolve(data), target)) {
             EtcdSample client = new EtcdSample(node.channel());
             assertThatThrownBy(() -> client.all(0)).hasMessageContaining("user name is empty");
-            assertThat(client.describe()).containsExactlyElementsOf(Files.readAllLines(stored.resolve(answers)));
+            assertThat(client.describe()).containsExactlyElementsOf(Files.readAllLines(stored.resolve(responses)));
 
             RangeResponse before = client.all(0);
             client.leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(1).build());

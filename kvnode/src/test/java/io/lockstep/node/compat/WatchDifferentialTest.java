@@ -224,7 +224,7 @@ class WatchDifferentialTest {
         }
 
         long revision() {
-            Answer.Given all = (Answer.Given) connection.call(Requests.everything());
+            Response.Given all = (Response.Given) connection.call(Requests.everything());
             return ((RangeResponse) all.message()).getHeader().getRevision();
         }
 
@@ -380,7 +380,7 @@ class WatchDifferentialTest {
         }
 
         private void write(Message request) {
-            CompletableFuture<Answer> second = actual.connection.ask(request);
+            CompletableFuture<Response> second = actual.connection.ask(request);
             revision = revisionIn(expected.connection.call(request)) - expected.base;
             assertThat(revisionIn(second.join()) - actual.base).isEqualTo(revision);
             if (request instanceof DeleteRangeRequest) {
@@ -388,8 +388,8 @@ class WatchDifferentialTest {
             }
         }
 
-        private static long revisionIn(Answer answer) {
-            Message message = ((Answer.Given) answer).message();
+        private static long revisionIn(Response response) {
+            Message message = ((Response.Given) response).message();
             return ((ResponseHeader)
                             message.getField(message.getDescriptorForType().findFieldByName("header")))
                     .getRevision();
@@ -438,7 +438,7 @@ class WatchDifferentialTest {
         }
 
         private void create(int stream, WatchCreateRequest request) {
-            asked.get(stream).add("at revision " + revision + ": " + new Answer.Given(request));
+            asked.get(stream).add("at revision " + revision + ": " + new Response.Given(request));
             expected.streams.get(stream).create(request);
             actual.streams.get(stream).create(request);
         }

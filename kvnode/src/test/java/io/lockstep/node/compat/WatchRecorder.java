@@ -35,7 +35,7 @@ final class WatchRecorder implements AutoCloseable {
     private final ManagedChannel channel;
     private final ClientCall<WatchRequest, WatchResponse> call;
     /** Filled by the connection's thread, hence the lock on itself, which the rest here needs too. */
-    private final List<WatchResponse> answers = new ArrayList<>();
+    private final List<WatchResponse> responses = new ArrayList<>();
 
     private final Set<Long> open = new HashSet<>();
     private int created;
@@ -55,15 +55,15 @@ final class WatchRecorder implements AutoCloseable {
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
-                    public void onMessage(WatchResponse answer) {
-                        heard(answer);
+                    public void onMessage(WatchResponse response) {
+                        heard(response);
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        synchronized (answers) {
+                        synchronized (responses) {
                             closed = status;
-                            answers.notifyAll();
+                            responses.notifyAll();
                         }
                     }
                 },
@@ -71,23 +71,23 @@ final class WatchRecorder implements AutoCloseable {
         call.request(Integer.MAX_VALUE);
     }
 
-    private void heard(WatchResponse answer) {
-        synchronized (answers) {
-            answers.add(answer);
-            if (answer.getCreated()) {
+    private void heard(WatchResponse response) {
+        synchronized (responses) {
+            responses.add(response);
+            if (response.getCreated()) {
                 created++;
-                if (!answer.getCanceled()) {
-                    open.add(answer.getWatchId());
+                if (!response.getCanceled()) {
+                    open.add(response.getWatchId());
                 }
-            } else if (answer.getWatchId() == -1) {
+            } else if (response.getWatchId() == -1) {
                 told++;
-                toldUpTo = answer.getHeader().getRevision();
+                toldUpTo = response.getHeader().getRevision();
             }
-            if (answer.getCanceled()) {
+            if (response.getCanceled()) {
                 canceled++;
-                open.remove(answer.getWatchId());
+                open.remove(response.getWatchId());
             }
-            answers.notifyAll();
+            responses.notifyAll();
         }
     }
 
@@ -97,7 +97,7 @@ final class WatchRecorder implements AutoCloseable {
         if (relative.getStartRevision() > 0) {
             request.setStartRevision(base + relative.getStartRevision());
         }
-        synchronized (answers) {
+        synchronized (responses) {
             int before = created;
             call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());
             await(() -> created > before);
@@ -108,7 +108,7 @@ final class WatchRecorder implements AutoCloseable {
     void cancel(long id) {
         var request = WatchRequest.newBuilder();
         request.getCancelRequestBuilder().setWatchId(id);
-        synchronized (answers) {
+        synchronized (responses) {
             call.sendMessage(request.build());
             await(() -> !open.contains(id));
         }
@@ -117,7 +117,7 @@ final class WatchRecorder implements AutoCloseable {
     /** Until the server says that it has told all up to the revision; watches of the future make that impossible. */
     void settle(long revision) {
         long deadline = System.nanoTime() + AT_MOST.toNanos();
-        synchronized (answers) {
+        synchronized (responses) {
             while (!open.isEmpty()) {
                 int before = told;
                 call.sendMessage(WatchRequest.newBuilder()
@@ -135,14 +135,14 @@ final class WatchRecorder implements AutoCloseable {
 
     /** Until its one watch is cancelled. */
     void awaitEnd() {
-        synchronized (answers) {
+        synchronized (responses) {
             await(() -> canceled == 1);
         }
     }
 
     private void await(BooleanSupplier condition) {
         if (!awaitFor(AT_MOST, condition)) {
-            throw new AssertionError("the server does not answer; it said so far: " + answers);
+            throw new AssertionError("the server does not answer; it said so far: " + responses);
         }
     }
 
@@ -158,7 +158,7 @@ final class WatchRecorder implements AutoCloseable {
                 if (leftMillis <= 0) {
                     return false;
                 }
-                answers.wait(leftMillis);
+                responses.wait(leftMillis);
             }
             return true;
         } catch (InterruptedException e) {
@@ -169,29 +169,29 @@ final class WatchRecorder implements AutoCloseable {
 
     /** How many events were heard. */
     long events() {
-        synchronized (answers) {
-            return answers.stream().mapToLong(WatchResponse::getEventsCount).sum();
+        synchronized (responses) {
+            return responses.stream().mapToLong(WatchResponse::getEventsCount).sum();
         }
     }
 
-    /** What each watch heard, line by line. How events are grouped into answers is not compared; fragments are. */
+    /** What each watch heard, line by line. How events are grouped into responses is not compared; fragments are. */
     Map<Long, List<String>> heard() {
         Map<Long, List<String>> heard = new TreeMap<>();
         List<WatchResponse> all;
-        synchronized (answers) {
-            all = List.copyOf(answers);
+        synchronized (responses) {
+            all = List.copyOf(responses);
         }
-        for (WatchResponse answer : all) {
-            List<String> lines = heard.computeIfAbsent(answer.getWatchId(), id -> new ArrayList<>());
-            if (answer.getCreated() || answer.getCanceled()) {
-                lines.add("created=" + answer.getCreated() + " canceled=" + answer.getCanceled() + " compact="
-                        + relative(answer.getCompactRevision()) + " revision="
+        for (WatchResponse response : all) {
+            List<String> lines = heard.computeIfAbsent(response.getWatchId(), id -> new ArrayList<>());
+            if (response.getCreated() || response.getCanceled()) {
+                lines.add("created=" + response.getCreated() + " canceled=" + response.getCanceled() + " compact="
+                        + relative(response.getCompactRevision()) + " revision="
                         // At which moment a cancel comes among writes is chance.
-                        + (answer.getCreated() ? relative(answer.getHeader().getRevision()) : "")
-                        + " reason=" + answer.getCancelReason());
+                        + (response.getCreated() ? relative(response.getHeader().getRevision()) : "")
+                        + " reason=" + response.getCancelReason());
             }
-            answer.getEventsList().forEach(event -> lines.add(line(event)));
-            if (answer.getFragment()) {
+            response.getEventsList().forEach(event -> lines.add(line(event)));
+            if (response.getFragment()) {
                 lines.add("fragment");
             }
         }

@@ -13,7 +13,7 @@ import java.util.StringJoiner;
 /** A name server on the loopback interface that knows only SRV records (RFC 1035 and 2782). */
 final class SrvServer implements AutoCloseable {
     private static final int HEADER_BYTES = 12;
-    private static final short ANSWER = (short) 0x8580;
+    private static final short RESPONSE = (short) 0x8580;
     private static final short NO_SUCH_NAME = (short) 0x8583;
     private static final short NAME_OF_QUESTION = (short) (0xC000 | HEADER_BYTES);
     private static final short SRV = 33;
@@ -57,7 +57,7 @@ final class SrvServer implements AutoCloseable {
         }
         message.getInt(); // type and class
         List<String> records = zone.getOrDefault(name.toString(), List.of());
-        message.putShort(2, records.isEmpty() ? NO_SUCH_NAME : ANSWER).putShort(6, (short) records.size());
+        message.putShort(2, records.isEmpty() ? NO_SUCH_NAME : RESPONSE).putShort(6, (short) records.size());
         for (String record : records) {
             String[] parts = record.split(":", 2);
             message.putShort(NAME_OF_QUESTION).putShort(SRV).putShort(INTERNET).putInt(60);

@@ -237,23 +237,23 @@ class AuthClusterTest {
     void watch_withAnOpenEnd_isJudgedByIt() throws Exception {
         Channel ann = with(1, token(1, "ann", ANN_PASSWORD));
         WatchCreateRequest.Builder from = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
-        assertThat(firstAnswer(ann, from.clone()).getCanceled()).isFalse();
-        assertThat(firstAnswer(ann, from.clone().setRangeEnd(ByteString.copyFromUtf8("b")))
+        assertThat(firstResponse(ann, from.clone()).getCanceled()).isFalse();
+        assertThat(firstResponse(ann, from.clone().setRangeEnd(ByteString.copyFromUtf8("b")))
                         .getCanceled())
                 .isFalse();
-        WatchResponse refused = firstAnswer(ann, from.clone().setRangeEnd(ByteString.copyFrom(new byte[1])));
+        WatchResponse refused = firstResponse(ann, from.clone().setRangeEnd(ByteString.copyFrom(new byte[1])));
         assertThat(refused.getCanceled()).isTrue();
         assertThat(refused.getCancelReason()).contains("permission denied");
-        assertThat(firstAnswer(ann, WatchCreateRequest.newBuilder()).getCanceled())
+        assertThat(firstResponse(ann, WatchCreateRequest.newBuilder()).getCanceled())
                 .isTrue();
     }
 
-    private static WatchResponse firstAnswer(Channel channel, WatchCreateRequest.Builder create) throws Exception {
+    private static WatchResponse firstResponse(Channel channel, WatchCreateRequest.Builder create) throws Exception {
         CompletableFuture<WatchResponse> first = new CompletableFuture<>();
         StreamObserver<WatchRequest> requests = WatchGrpc.newStub(channel).watch(new StreamObserver<>() {
             @Override
-            public void onNext(WatchResponse answer) {
-                first.complete(answer);
+            public void onNext(WatchResponse response) {
+                first.complete(response);
             }
 
             @Override
@@ -265,9 +265,9 @@ class AuthClusterTest {
             public void onCompleted() {}
         });
         requests.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
-        WatchResponse answer = first.get(60, TimeUnit.SECONDS);
+        WatchResponse response = first.get(60, TimeUnit.SECONDS);
         requests.onError(new io.grpc.StatusException(Status.CANCELLED));
-        return answer;
+        return response;
     }
 
     /** CVE-2021-28235 and its kind: who reads disks or logs must not find what people type, nor tokens. */

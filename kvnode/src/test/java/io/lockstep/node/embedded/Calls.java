@@ -33,7 +33,7 @@ final class Calls {
         return value(kv(channel).range(range(key).setSerializable(true).build()));
     }
 
-    static String value(RangeResponse answer) {
-        return answer.getKvsCount() == 0 ? "" : answer.getKvs(0).getValue().toStringUtf8();
+    static String value(RangeResponse response) {
+        return response.getKvsCount() == 0 ? "" : response.getKvs(0).getValue().toStringUtf8();
     }
 }

@@ -46,19 +46,19 @@ class ClientLinkTest {
     @Test
     void cut_oneOfTwoLinks_silencesOldAndNewConnectionsOfThatOneUntilHeal() {
         ManagedChannel old = connect("cut");
-        awaitAnswer(old);
+        awaitResponse(old);
 
         cluster.link("cut").cut();
 
         ManagedChannel fresh = connect("cut");
         assertSilent(old);
         assertSilent(fresh);
-        awaitAnswer(connect("other"));
+        awaitResponse(connect("other"));
 
         cluster.heal();
 
-        awaitAnswer(old);
-        awaitAnswer(fresh);
+        awaitResponse(old);
+        awaitResponse(fresh);
     }
 
     @Test
@@ -69,20 +69,20 @@ class ClientLinkTest {
         link.heal();
 
         assertThat(endpoints).hasSize(1).doesNotContainAnyElementsOf(cluster.endpoints());
-        awaitAnswer(connect("worker"));
+        awaitResponse(connect("worker"));
     }
 
     @Test
     void cut_nodeIsKilled_clientLearnsNothingUntilRecover() {
         ManagedChannel channel = connect("killed");
-        awaitAnswer(channel);
+        awaitResponse(channel);
 
         cluster.link("killed").cut();
         cluster.kill(0);
         assertSilent(channel);
 
         cluster.recover();
-        awaitAnswer(channel);
+        awaitResponse(channel);
     }
 
     @Test
@@ -130,7 +130,7 @@ class ClientLinkTest {
         return channel;
     }
 
-    private static void awaitAnswer(ManagedChannel channel) {
+    private static void awaitResponse(ManagedChannel channel) {
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(() -> Calls.get(channel, "key").isEmpty());

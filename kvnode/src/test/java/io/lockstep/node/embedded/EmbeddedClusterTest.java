@@ -105,10 +105,10 @@ class EmbeddedClusterTest {
         return Double.parseDouble(line.group(1));
     }
 
-    /** Small commands with large answers: one client could fill the member's memory with answers that wait for a paused member. */
+    /** Small commands with large responses: one client could fill the member's memory with responses that wait for a paused member. */
     @Test
     @Tag("full")
-    void putAcknowledgedByAll_moreAnswersThanMayWait_areSentAtOnceAndOthersGoOn() throws Exception {
+    void putAcknowledgedByAll_moreResponsesThanMayWait_areSentAtOnceAndOthersGoOn() throws Exception {
         int leader = cluster.awaitLeader();
         int paused = anotherThan(leader);
         Calls.put(cluster.channel(leader), "large", "x".repeat(1 << 20));
@@ -117,7 +117,7 @@ class EmbeddedClusterTest {
 
         Metadata all = new Metadata();
         all.put(Metadata.Key.of("lockstep-ack", Metadata.ASCII_STRING_MARSHALLER), "all");
-        TxnRequest smallWithLargeAnswer = TxnRequest.newBuilder()
+        TxnRequest smallWithLargeResponse = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestPut(putRequest("small")))
                 .addSuccess(RequestOp.newBuilder().setRequestRange(Calls.range("large")))
                 .build();
@@ -126,7 +126,7 @@ class EmbeddedClusterTest {
             greedy.add(KVGrpc.newFutureStub(cluster.channel(leader))
                     .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(all))
                     .withDeadlineAfter(20, TimeUnit.SECONDS)
-                    .txn(smallWithLargeAnswer));
+                    .txn(smallWithLargeResponse));
         }
         Calls.put(cluster.channel(leader), "another", "goes on");
         assertThat(Calls.get(cluster.channel(leader), "another")).isEqualTo("goes on");

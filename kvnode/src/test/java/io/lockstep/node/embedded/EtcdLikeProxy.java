@@ -42,33 +42,33 @@ final class EtcdLikeProxy implements AutoCloseable {
         return "http://127.0.0.1:" + server.getPort();
     }
 
-    private <Q, A> void pass(MethodDescriptor<Q, A> method, Q request, StreamObserver<A> answer) {
+    private <Q, A> void pass(MethodDescriptor<Q, A> method, Q request, StreamObserver<A> response) {
         try {
             before.accept(request);
-            answer.onNext(ClientCalls.blockingUnaryCall(node, method, CallOptions.DEFAULT, request));
-            answer.onCompleted();
+            response.onNext(ClientCalls.blockingUnaryCall(node, method, CallOptions.DEFAULT, request));
+            response.onCompleted();
         } catch (StatusRuntimeException refused) {
-            answer.onError(refused);
+            response.onError(refused);
         }
     }
 
     private final class Keys extends KVGrpc.KVImplBase {
         @Override
-        public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
-            pass(KVGrpc.getRangeMethod(), request, answer);
+        public void range(RangeRequest request, StreamObserver<RangeResponse> response) {
+            pass(KVGrpc.getRangeMethod(), request, response);
         }
 
         @Override
-        public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
-            pass(KVGrpc.getTxnMethod(), request, answer);
+        public void txn(TxnRequest request, StreamObserver<TxnResponse> response) {
+            pass(KVGrpc.getTxnMethod(), request, response);
         }
     }
 
     private final class Watches extends WatchGrpc.WatchImplBase {
         @Override
-        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
+        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
             before.accept(WatchGrpc.getWatchMethod());
-            return WatchGrpc.newStub(node).watch(answers);
+            return WatchGrpc.newStub(node).watch(responses);
         }
     }
 

@@ -14,30 +14,30 @@ import java.util.concurrent.TimeUnit;
 /** One stream of keep-alives, with plain stubs. */
 final class KeepAliveStream implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 20;
-    /** Behind the last answer: who waits for one need not wait longer. */
+    /** Behind the last response: who waits for one need not wait longer. */
     private static final LeaseKeepAliveResponse NO_MORE = LeaseKeepAliveResponse.getDefaultInstance();
 
-    private final BlockingQueue<LeaseKeepAliveResponse> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<LeaseKeepAliveResponse> responses = new LinkedBlockingQueue<>();
     private final CompletableFuture<Status> end = new CompletableFuture<>();
     private final StreamObserver<LeaseKeepAliveRequest> requests;
 
     private KeepAliveStream(Channel channel) {
         requests = LeaseGrpc.newStub(channel).leaseKeepAlive(new StreamObserver<>() {
             @Override
-            public void onNext(LeaseKeepAliveResponse answer) {
-                answers.add(answer);
+            public void onNext(LeaseKeepAliveResponse response) {
+                responses.add(response);
             }
 
             @Override
             public void onError(Throwable failure) {
                 end.complete(Status.fromThrowable(failure));
-                answers.add(NO_MORE);
+                responses.add(NO_MORE);
             }
 
             @Override
             public void onCompleted() {
                 end.complete(Status.OK);
-                answers.add(NO_MORE);
+                responses.add(NO_MORE);
             }
         });
     }
@@ -52,11 +52,11 @@ final class KeepAliveStream implements AutoCloseable {
 
     LeaseKeepAliveResponse next() {
         try {
-            LeaseKeepAliveResponse answer = answers.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            if (answer == null || answer.equals(NO_MORE)) {
+            LeaseKeepAliveResponse response = responses.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            if (response == null || response.equals(NO_MORE)) {
                 throw new AssertionError("no answer; the stream's end: " + end.getNow(Status.OK));
             }
-            return answer;
+            return response;
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

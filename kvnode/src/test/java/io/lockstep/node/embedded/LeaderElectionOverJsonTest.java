@@ -57,7 +57,7 @@ class LeaderElectionOverJsonTest {
                 .build();
     }
 
-    /** The answer's body; a refusal's is one too. */
+    /** The response's body; a refusal's is one too. */
     private static String post(int node, String path, String body) {
         try {
             return HTTP.send(request(node, path, body), HttpResponse.BodyHandlers.ofString())
@@ -80,19 +80,19 @@ class LeaderElectionOverJsonTest {
 
     /** Takes the key if it is not there; whether that succeeded. */
     private static boolean take(int node, String name, String lease) {
-        String answer = post(
+        String response = post(
                 node,
                 "kv/txn",
                 "{\"compare\":[{\"key\":\"" + KEY
                         + "\",\"target\":\"CREATE\",\"result\":\"EQUAL\",\"create_revision\":0}],"
                         + "\"success\":[{\"request_put\":{\"key\":\"" + KEY + "\",\"value\":\"" + base64(name)
                         + "\",\"lease\":\"" + lease + "\"}}]}");
-        return answer.contains("\"succeeded\":true");
+        return response.contains("\"succeeded\":true");
     }
 
     private static String primary(int node) {
-        String answer = post(node, "kv/range", "{\"key\":\"" + KEY + "\"}");
-        String value = field(answer, "value");
+        String response = post(node, "kv/range", "{\"key\":\"" + KEY + "\"}");
+        String value = field(response, "value");
         return new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8);
     }
 
@@ -108,7 +108,7 @@ class LeaderElectionOverJsonTest {
                 .build();
         CompletableFuture<HttpResponse<Stream<String>>> stream =
                 HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofLines());
-        stream.thenAcceptAsync(answer -> answer.body().forEach(lines::add));
+        stream.thenAcceptAsync(response -> response.body().forEach(lines::add));
         await().atMost(TIMEOUT).until(() -> lines.stream().anyMatch(line -> line.contains("\"created\":true")));
         return lines;
     }

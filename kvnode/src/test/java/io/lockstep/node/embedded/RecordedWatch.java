@@ -32,11 +32,11 @@ final class RecordedWatch implements StreamObserver<WatchResponse>, AutoCloseabl
     }
 
     @Override
-    public void onNext(WatchResponse answer) {
+    public void onNext(WatchResponse response) {
         synchronized (events) {
-            events.addAll(answer.getEventsList());
-            if (answer.getCanceled()) {
-                end = "cancelled: " + answer.getCancelReason() + ", compacted " + answer.getCompactRevision();
+            events.addAll(response.getEventsList());
+            if (response.getCanceled()) {
+                end = "cancelled: " + response.getCancelReason() + ", compacted " + response.getCompactRevision();
             }
         }
     }

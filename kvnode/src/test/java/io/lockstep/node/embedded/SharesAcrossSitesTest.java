@@ -126,7 +126,7 @@ class SharesAcrossSitesTest {
         cut(false);
         NextConflictsResponse news = await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .until(() -> shares(a).nextConflicts(next.build()), answer -> answer.getConflictsCount() > 0);
+                .until(() -> shares(a).nextConflicts(next.build()), response -> response.getConflictsCount() > 0);
 
         List<Version> versions = news.getConflicts(0).getVersionsList();
         assertThat(versions).extracting(Version::getSite).containsExactlyInAnyOrder("a", "b");

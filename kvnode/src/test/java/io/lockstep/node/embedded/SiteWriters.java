@@ -39,7 +39,7 @@ final class SiteWriters implements AutoCloseable {
                 long now = System.nanoTime();
                 longestGapNanos.accumulateAndGet(now - lastNanos.getAndSet(now), Math::max);
             } catch (StatusRuntimeException e) {
-                site = (site + 1) % sites.size(); // A lost answer leaves a write that nobody relies on.
+                site = (site + 1) % sites.size(); // A lost response leaves a write that nobody relies on.
             }
         }
     }

@@ -118,14 +118,16 @@ class SourceQuirksTest {
         fill("k", 1_000);
         fill("large/" + "x".repeat(10_000), 900);
         awaitSame();
-        List<WatchResponse> answers = watchFrom(revision(b) + 1);
+        List<WatchResponse> responses = watchFrom(revision(b) + 1);
 
         delete("large/", "large0");
 
         awaitSame();
         await().atMost(TIMEOUT)
-                .until(() ->
-                        answers.stream().mapToInt(WatchResponse::getEventsCount).sum() == 900);
+                .until(() -> responses.stream()
+                                .mapToInt(WatchResponse::getEventsCount)
+                                .sum()
+                        == 900);
     }
 
     @Test
@@ -137,10 +139,10 @@ class SourceQuirksTest {
         SiteCalls.follow(b, a.endpoints(), false);
         awaitSame();
 
-        List<WatchResponse> answers = watchFrom(revision(b));
+        List<WatchResponse> responses = watchFrom(revision(b));
 
-        await().atMost(TIMEOUT).until(() -> answers.stream().anyMatch(WatchResponse::getCanceled));
-        assertThat(answers).last().returns(revision(b) + 1, WatchResponse::getCompactRevision);
+        await().atMost(TIMEOUT).until(() -> responses.stream().anyMatch(WatchResponse::getCanceled));
+        assertThat(responses).last().returns(revision(b) + 1, WatchResponse::getCompactRevision);
     }
 
     @Test
@@ -174,7 +176,7 @@ class SourceQuirksTest {
                 put("second", 0);
                 put("third", 0);
                 awaitSame();
-                // The deadline ends before the etcd has been quiet for long enough, so the answer names its last
+                // The deadline ends before the etcd has been quiet for long enough, so the response names its last
                 // writes.
                 assertThat(failureOfSwitch()).contains("written last");
             });
@@ -262,15 +264,15 @@ class SourceQuirksTest {
                         .build());
     }
 
-    /** Collects the answers of a watch at the standby. */
+    /** Collects the responses of a watch at the standby. */
     private List<WatchResponse> watchFrom(long revision) {
-        List<WatchResponse> answers = new CopyOnWriteArrayList<>();
+        List<WatchResponse> responses = new CopyOnWriteArrayList<>();
         WatchGrpc.newStub(b.channel(0))
                 .withMaxInboundMessageSize(64 << 20)
                 .watch(new StreamObserver<>() {
                     @Override
-                    public void onNext(WatchResponse answer) {
-                        answers.add(answer);
+                    public void onNext(WatchResponse response) {
+                        responses.add(response);
                     }
 
                     @Override
@@ -285,7 +287,7 @@ class SourceQuirksTest {
                                 .setRangeEnd(ALL)
                                 .setStartRevision(revision))
                         .build());
-        return answers;
+        return responses;
     }
 
     private static KVGrpc.KVBlockingStub kv(EmbeddedCluster site) {

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Streams for tests of what carries streams. The one of leases answers each id with itself, at once or when told to, and
- * fails at id 13; it ends when the client has said all. The one of snapshots answers {@link #snapshotAnswers} times, as
+ * fails at id 13; it ends when the client has said all. The one of snapshots answers {@link #snapshotResponses} times, as
  * fast as the connection takes them.
  */
 public final class EchoStream {
@@ -34,14 +34,14 @@ public final class EchoStream {
     public final AtomicInteger sent = new AtomicInteger();
     public volatile boolean holdRequests;
     public volatile boolean endWithClient = true;
-    public volatile int snapshotAnswers = 3;
-    public volatile SnapshotResponse snapshotAnswer =
+    public volatile int snapshotResponses = 3;
+    public volatile SnapshotResponse snapshotResponse =
             SnapshotResponse.newBuilder().setRemainingBytes(7).build();
 
     /** Has snapshots answered with as many blocks of 32 KiB: more than a connection takes at once. */
     public void answerSnapshotsWith(int blocks) {
-        snapshotAnswers = blocks;
-        snapshotAnswer = SnapshotResponse.newBuilder()
+        snapshotResponses = blocks;
+        snapshotResponse = SnapshotResponse.newBuilder()
                 .setBlob(ByteString.copyFrom(new byte[32 * 1024]))
                 .build();
     }
@@ -96,7 +96,7 @@ public final class EchoStream {
     private final class Flood implements StreamListener<SnapshotRequest> {
         private final StreamCall<SnapshotResponse> call;
         private boolean asked;
-        private int left = snapshotAnswers;
+        private int left = snapshotResponses;
 
         Flood(StreamCall<SnapshotResponse> call) {
             this.call = call;
@@ -113,7 +113,7 @@ public final class EchoStream {
         public void onReady() {
             while (asked && left > 0 && call.isReady()) {
                 left--;
-                call.send(snapshotAnswer);
+                call.send(snapshotResponse);
                 sent.incrementAndGet();
             }
             if (left == 0) {

@@ -93,7 +93,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The node behind the port, in memory: enough of a store to tell answers apart, and switches for what can go wrong. */
+/** The node behind the port, in memory: enough of a store to tell responses apart, and switches for what can go wrong. */
 public final class FakeNode
         implements AutoCloseable, CommandSubmitter, ReadBarrier, ReadViewProvider, NodeStatus, StalenessProvider {
     public static final long CLUSTER_ID = 0xCAFEL << 48;
@@ -173,10 +173,10 @@ public final class FakeNode
     /** Set: what backups are taken of. */
     public volatile BackupPieces backup;
 
-    /** Set before the port is there: views of a real state, and where its long answers go. */
+    /** Set before the port is there: views of a real state, and where its long responses go. */
     public ReadViewProvider views = this;
 
-    public LargeResponseSpooler spooler = noLongAnswers();
+    public LargeResponseSpooler spooler = noLongResponses();
 
     public volatile MemberHeaps heaps =
             new MemberHeaps(new MemberHeaps.Heap("self", 448 << 20, 8L << 30, true), List.of());
@@ -298,7 +298,7 @@ public final class FakeNode
                 new PrometheusRegistry());
     }
 
-    private LargeResponseSpooler noLongAnswers() {
+    private LargeResponseSpooler noLongResponses() {
         try {
             return new LargeResponseSpooler(
                     Path.of("target", "no-long-answers"), LargeResponseSpooler.Limits.defaults(0), admission);
@@ -373,7 +373,7 @@ public final class FakeNode
     }
 
     @Override
-    public CompletableFuture<List<Long>> appliedEverywhere(ClientId client, long answerBytes, long deadlineNanos) {
+    public CompletableFuture<List<Long>> appliedEverywhere(ClientId client, long responseBytes, long deadlineNanos) {
         return CompletableFuture.completedFuture(missing);
     }
 

@@ -79,13 +79,13 @@ class RpcMethodTableTest {
     void put_cancelledWhileWaiting_letsItsProposalGo() {
         node.silent = true;
         RpcCall leaving = call();
-        CompletableFuture<?> answer = call("etcdserverpb.KV/Put", PUT, leaving);
-        assertThat(answer).isNotDone();
+        CompletableFuture<?> response = call("etcdserverpb.KV/Put", PUT, leaving);
+        assertThat(response).isNotDone();
 
         leaving.cancel();
 
         assertThat(node.unanswered.get(0)).isCancelled();
-        assertThat(answer).isCompletedExceptionally();
+        assertThat(response).isCompletedExceptionally();
     }
 
     /** I14: a pause between any two steps may only make the reported staleness larger. */
@@ -413,9 +413,9 @@ class RpcMethodTableTest {
         return ((UnaryRpc<Message, ?>) TestCalls.unary(table, method)).handle(request, call);
     }
 
-    private static String errorOf(CompletableFuture<?> answer) {
-        assertThat(answer).isCompletedExceptionally();
-        return answer.handle(
+    private static String errorOf(CompletableFuture<?> response) {
+        assertThat(response).isCompletedExceptionally();
+        return response.handle(
                         (ok, failure) -> ErrorMapping.toStatus(failure, "test").getDescription())
                 .join();
     }

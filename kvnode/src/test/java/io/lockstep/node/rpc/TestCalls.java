@@ -27,7 +27,7 @@ public final class TestCalls {
 
     public static ResponseMemory memory(RpcLimits limits, AdmissionControl admission) {
         return new ResponseMemory(
-                limits.reads().budgetOf(limits.calls().maxAnswerBytes()),
+                limits.reads().budgetOf(limits.calls().maxResponseBytes()),
                 admission,
                 slowClients(admission),
                 Optional::empty);

@@ -118,14 +118,14 @@ final class JobInputs {
         }
 
         @Override
-        public void send(WatchResponse.Builder answer, long revision) {
-            if (answer.getCanceled()) {
+        public void send(WatchResponse.Builder response, long revision) {
+            if (response.getCanceled()) {
                 events.complete(CANCELLED);
             }
         }
 
         @Override
-        public void send(WatchResponse.Builder answer, long revision, SharedEvents shared) {
+        public void send(WatchResponse.Builder response, long revision, SharedEvents shared) {
             int count = shared.messages().size();
             shared.encoded();
             events.complete(count);

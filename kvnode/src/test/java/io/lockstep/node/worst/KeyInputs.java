@@ -108,7 +108,7 @@ final class KeyInputs {
 
     static void numberedBatch(SmallestMember member, Shape shape) throws Throwable {
         member.fill(shape, shape.deletable());
-        // Each answer is too short to need memory from a budget by itself, unless the values are huge.
+        // Each response is too short to need memory from a budget by itself, unless the values are huge.
         member.accepts(
                 "1000 reads",
                 numbered(

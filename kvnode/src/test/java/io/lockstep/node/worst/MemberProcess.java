@@ -29,7 +29,7 @@ final class MemberProcess implements AutoCloseable {
     exec "$java" "@$0/cli/src/main/conf/node.jvm" $planned $planned_heap "$@"
     """;
 
-    /** What a busy node holds besides its state: the log's entries, requests and answers. Ballast stands in for it. */
+    /** What a busy node holds besides its state: the log's entries, requests and responses. Ballast stands in for it. */
     private static final int NODE_HEAP_MIB = 64;
 
     /** The same outside the heap: direct buffers, more threads, and the optimising compiler. */

@@ -155,7 +155,7 @@ final class SiteInputs {
     }
 
     private static <T> T retry(Callable<T> call) {
-        return eventually().until(call, answer -> true);
+        return eventually().until(call, response -> true);
     }
 
     private record OtherSite(String url, ManagedChannel channel) implements AutoCloseable {

@@ -173,7 +173,7 @@ final class SmallestMember implements AutoCloseable {
         assertThat(applyAndReplay(step, command)).isEmpty();
     }
 
-    /** The command must change keys, but its answer may be too large for this member. */
+    /** The command must change keys, but its response may be too large for this member. */
     void executes(String step, Command.Builder command) throws Throwable {
         long before = state.revision();
         assertThat(applyAndReplay(step, command))

@@ -13,7 +13,7 @@ import java.util.function.Function;
  * and count only those. etcd ignores the header.
  *
  * <p>If the member has found only deleted keys so far, it sets {@code more} with a {@code count} of 0. The only pair
- * then names the key at which to resume. {@link #read} hides such answers.
+ * then names the key at which to resume. {@link #read} hides such responses.
  */
 public final class PageHeader {
     private static final Metadata.Key<String> KEY = Metadata.Key.of("lockstep-page", Metadata.ASCII_STRING_MARSHALLER);

@@ -21,7 +21,7 @@ public class WatcherIndexBenchmark {
         }
 
         @Override
-        public void send(io.lockstep.api.WatchResponse.Builder answer, long revision) {}
+        public void send(io.lockstep.api.WatchResponse.Builder response, long revision) {}
 
         @Override
         public void fail(Throwable failure) {}

@@ -1,5 +1,6 @@
 package io.lockstep.console.cluster;
 
+import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.Endpoint;
 import io.lockstep.console.cluster.ClusterView.SiteView;
@@ -34,13 +35,13 @@ public final class ClusterMonitor implements AutoCloseable {
     /**
      * @param seeds the endpoints that the user gave
      * @param elsewhere how to connect to the sites that the seeds' sites know
-     * @param names finds the name of the local site that has these endpoints
+     * @param localSite finds the local site that has these endpoints
      */
     public record Config(
             List<Endpoint> seeds,
             MemberClientFactory here,
             MemberClientFactory elsewhere,
-            Function<List<Endpoint>, Optional<String>> names) {}
+            Function<List<Endpoint>, Optional<LocalSite>> localSite) {}
 
     /**
      * @param number counts the rounds
@@ -58,7 +59,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                schedule.awaitAnswers();
+                schedule.awaitResponses();
                 paint();
             }
         } catch (InterruptedException ended) {
@@ -76,7 +77,7 @@ public final class ClusterMonitor implements AutoCloseable {
         ClusterView view = new ClusterViewBuilder(
                         membersBySite,
                         siteMembers -> new ClusterViewBuilder.Label(
-                                config.names().apply(siteMembers.endpoints()),
+                                config.localSite().apply(siteMembers.endpoints()),
                                 clientFactory(siteMembers).options()))
                 .build();
         history.add(new ViewSample(

@@ -28,6 +28,8 @@ public record ClusterView(List<SiteView> sites, List<Link> links, List<Problem> 
      * @param role null until a member has answered
      * @param hasLeader whether a member that answers knows a leader
      * @param options the options with which {@code kv} reaches the site, each after a space
+     * @param localOptions the same for commands such as {@code kv up}; null unless that command has created the site
+     * @param source null unless the site is a standby, or another site lists it as one
      */
     public record SiteView(
             String id,
@@ -37,7 +39,17 @@ public record ClusterView(List<SiteView> sites, List<Link> links, List<Problem> 
             long revision,
             double conflicts,
             String options,
+            @Nullable String localOptions,
+            @Nullable Source source,
             List<MemberView> members) {}
+
+    /**
+     * The site that a standby follows. The addresses are quoted for a shell.
+     *
+     * @param listedAs an address under which that site lists the standby; null if it does not list it
+     */
+    public record Source(
+            String id, String endpoints, @Nullable String listedAs) {}
 
     /**
      * @param id unique among all sites

@@ -2,6 +2,7 @@ package io.lockstep.console.cluster;
 
 import io.lockstep.api.Member;
 import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.input.TokenizedLine;
 import io.lockstep.client.Served;
 import io.lockstep.client.SharedPrefix;
@@ -12,6 +13,7 @@ import io.lockstep.console.cluster.ClusterView.Link;
 import io.lockstep.console.cluster.ClusterView.MemberView;
 import io.lockstep.console.cluster.ClusterView.Problem;
 import io.lockstep.console.cluster.ClusterView.SiteView;
+import io.lockstep.console.cluster.ClusterView.Source;
 import io.lockstep.console.cluster.ClusterView.State;
 import io.lockstep.console.cluster.SiteMembers.MemberEntry;
 import java.time.Duration;
@@ -32,10 +34,10 @@ final class ClusterViewBuilder {
     /**
      * What only the command knows about a site.
      *
-     * @param name the site's name in {@code kv up}, if it runs on this machine
+     * @param local the site, if {@code kv up} has created it
      * @param logIn the options with which {@code kv} logs in there
      */
-    record Label(Optional<String> name, String logIn) {}
+    record Label(Optional<LocalSite> local, String logIn) {}
 
     ClusterViewBuilder(List<SiteMembers> membersBySite, Function<SiteMembers, Label> labels) {
         this.membersBySite = membersBySite;
@@ -58,8 +60,7 @@ final class ClusterViewBuilder {
     private SiteView site(SiteMembers siteMembers) {
         PolledStatus bestInformed = siteMembers.bestInformed();
         SiteStatus status = bestInformed.setup().site();
-        String endpoints =
-                siteMembers.endpoints().stream().map(SiteDiscovery::address).collect(Collectors.joining(","));
+        Label label = labels.apply(siteMembers);
         return new SiteView(
                 siteMembers.id(),
                 name(siteMembers),
@@ -69,11 +70,43 @@ final class ClusterViewBuilder {
                 bestInformed.setup().shares().stream()
                         .mapToLong(SharedPrefix::conflicts)
                         .sum(),
-                " --endpoints " + TokenizedLine.escape(endpoints)
-                        + labels.apply(siteMembers).logIn(),
+                " --endpoints " + endpoints(siteMembers) + label.logIn(),
+                label.local()
+                        .map(local -> local.typed("").substring("kv ".length()))
+                        .orElse(null),
+                source(siteMembers),
                 siteMembers.entries().stream()
                         .map(entry -> member(entry, siteMembers))
                         .toList());
+    }
+
+    private static String endpoints(SiteMembers site) {
+        return TokenizedLine.escape(
+                site.endpoints().stream().map(SiteDiscovery::address).collect(Collectors.joining(",")));
+    }
+
+    /** Asks the other sites too, because a standby that is down or was wiped can't name its source. */
+    private @Nullable Source source(SiteMembers standby) {
+        if (standby.status()
+                .filter(status -> status.role() == SiteStatus.Role.LEADS && (status.epoch() > 0 || status.detached()))
+                .isPresent()) {
+            return null; // It was promoted or detached, and its former source has not noticed yet.
+        }
+        Optional<Site> followed = standby.status()
+                .filter(status -> status.role() == SiteStatus.Role.FOLLOWS)
+                .flatMap(SiteStatus::source);
+        for (SiteMembers other : membersBySite) {
+            Optional<String> listedAs = other.status().filter(status -> status.role() == SiteStatus.Role.LEADS).stream()
+                    .flatMap(status -> status.standbys().stream())
+                    .filter(standby::matches)
+                    .flatMap(listed -> listed.endpoints().stream())
+                    .map(endpoint -> TokenizedLine.escape(endpoint.toString()))
+                    .findFirst();
+            if (listedAs.isPresent() || followed.filter(other::matches).isPresent()) {
+                return new Source(other.id(), endpoints(other), listedAs.orElse(null));
+            }
+        }
+        return null;
     }
 
     private String name(SiteMembers siteMembers) {
@@ -86,7 +119,7 @@ final class ClusterViewBuilder {
                 .map(SharedPrefix.Peer::name);
         return Stream.concat(own, atPeers)
                 .findFirst()
-                .or(() -> labels.apply(siteMembers).name())
+                .or(() -> labels.apply(siteMembers).local().map(LocalSite::name))
                 .orElse(siteMembers.id());
     }
 

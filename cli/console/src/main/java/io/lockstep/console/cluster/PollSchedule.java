@@ -14,7 +14,7 @@ record PollSchedule(Duration interval) {
     }
 
     /** Sleeps until healthy members have had time to answer in the next round. */
-    void awaitAnswers() throws InterruptedException {
+    void awaitResponses() throws InterruptedException {
         awaitStart();
         TimeUnit.NANOSECONDS.sleep(interval.toNanos() / 3);
     }

@@ -33,8 +33,16 @@ final class ProblemDetector {
         ProblemDetector problems = new ProblemDetector(site);
         if (site.members().stream().allMatch(member -> member.state() == State.SILENT)) {
             problems.critical(
-                    "site", "No member answers: " + site.members().get(0).failure());
+                    site.source() == null ? "site" : "standby",
+                    "No member answers: " + site.members().get(0).failure());
             return problems.found;
+        }
+        if (site.source() != null
+                && siteMembers
+                        .status()
+                        .filter(own -> own.role() == SiteStatus.Role.LEADS)
+                        .isPresent()) {
+            problems.critical("standby", "This standby has lost its data, so it follows no site and accepts writes");
         }
         problems.leader();
         site.members().forEach(problems::member);

@@ -3,8 +3,10 @@ package io.lockstep.console.cluster;
 import io.lockstep.api.Member;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,11 @@ record SiteMembers(String id, PolledStatus bestInformed, List<MemberEntry> entri
 
     Stream<PolledStatus> polledStatuses() {
         return entries.stream().flatMap(entry -> Stream.ofNullable(entry.polled()));
+    }
+
+    /** Returns the site's last known status. */
+    Optional<SiteStatus> status() {
+        return Optional.ofNullable(bestInformed.setup().site());
     }
 
     List<Endpoint> endpoints() {

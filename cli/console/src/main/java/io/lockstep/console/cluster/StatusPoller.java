@@ -74,7 +74,7 @@ final class StatusPoller implements AutoCloseable {
     private void run(PollSchedule schedule) {
         try (client) {
             for (long round = 0; ; round++) {
-                polled = look(round % ROUNDS_BETWEEN_DETAILS == 0 || !polled.answers());
+                polled = poll(round % ROUNDS_BETWEEN_DETAILS == 0 || !polled.answers());
                 if (polled.contact() == Contact.REFUSES) {
                     Thread.sleep(PAUSE_AFTER_REFUSAL.toMillis());
                 }
@@ -85,7 +85,7 @@ final class StatusPoller implements AutoCloseable {
         }
     }
 
-    private PolledStatus look(boolean withDetails) {
+    private PolledStatus poll(boolean withDetails) {
         if (clients.skips(endpoint)) {
             return polled.failed(Contact.SILENT, skipped());
         }
@@ -127,13 +127,13 @@ final class StatusPoller implements AutoCloseable {
         CompletableFuture<SiteStatus> site = asking.sites().status(endpoint);
         CompletableFuture<List<SharedPrefix>> shares = asking.shares().staleStatus();
         return new Topology(
-                answer(members).orElse(known.members()),
-                answer(site).orElse(known.site()),
-                answer(shares).orElse(known.shares()));
+                responseOf(members).orElse(known.members()),
+                responseOf(site).orElse(known.site()),
+                responseOf(shares).orElse(known.shares()));
     }
 
-    private static <T> Optional<T> answer(CompletableFuture<T> call) {
-        return InterruptibleWait.await(call.handle((answer, failure) -> Optional.ofNullable(answer)));
+    private static <T> Optional<T> responseOf(CompletableFuture<T> call) {
+        return InterruptibleWait.await(call.handle((response, failure) -> Optional.ofNullable(response)));
     }
 
     private MemberMetrics.Load load() {

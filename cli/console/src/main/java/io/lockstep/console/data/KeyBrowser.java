@@ -4,14 +4,15 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.cli.scan.PagedKeyReader;
-import io.lockstep.cli.scan.PrefixChildrenScan;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.internal.keys.PrefixChildrenScan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Lists and searches the keys below a prefix, one page at a time. */
@@ -36,6 +37,9 @@ public final class KeyBrowser {
      */
     public record Listing(List<Entry> entries, @Nullable String next, double keys) {}
 
+    /** The pairs that a search has found. The other fields are those of a {@link Listing}. */
+    record Matches(List<KeyValue> pairs, @Nullable String next, long keys) {}
+
     public KeyBrowser(KvClient client, ByteString prefix) {
         this.client = client;
         this.prefix = prefix;
@@ -49,10 +53,10 @@ public final class KeyBrowser {
         }
         long keys = 0;
         do {
-            RangeResponse page = read(children.range(), PAGE - entries.size());
+            RangeResponse page = read(children.range(), PAGE - entries.size(), true);
             keys = Math.max(keys, page.getCount());
             children.onPage(page).forEach(child -> add(child.name(), child.isPrefix()));
-        } while (!children.isComplete() && mayContinue());
+        } while (!children.isComplete() && mayContinue(entries));
         return new Listing(
                 entries,
                 children.isComplete()
@@ -63,35 +67,49 @@ public final class KeyBrowser {
 
     /** Finds the keys whose names contain the text, in any case. */
     public Listing search(String text, ByteString from) {
-        KeyRange all = KeyRange.prefix(prefix);
         String wanted = text.toLowerCase(Locale.ROOT);
+        Matches found = find(
+                pair -> pair.getKey().toStringUtf8().toLowerCase(Locale.ROOT).contains(wanted), from, true);
+        found.pairs().forEach(pair -> add(pair.getKey(), false));
+        return new Listing(entries, found.next(), found.keys());
+    }
+
+    /** Finds the keys that have a lease. It reads their values too, because a read of only keys omits the leases. */
+    Matches leased(ByteString from) {
+        return find(pair -> pair.getLease() != 0, from, false);
+    }
+
+    private Matches find(Predicate<KeyValue> isWanted, ByteString from, boolean keysOnly) {
+        KeyRange all = KeyRange.prefix(prefix);
         ByteString next = from.isEmpty() ? all.key() : from;
+        List<KeyValue> found = new ArrayList<>();
         long keys = 0;
         do {
-            RangeResponse page = read(KeyRange.between(next, all.end()), SEARCH_PAGE);
+            RangeResponse page = read(KeyRange.between(next, all.end()), keysOnly ? SEARCH_PAGE : PAGE, keysOnly);
             for (KeyValue pair : page.getKvsList()) {
-                if (pair.getKey().toStringUtf8().toLowerCase(Locale.ROOT).contains(wanted)) {
-                    if (entries.size() == PAGE) {
-                        return new Listing(entries, DisplayBytes.base64(pair.getKey()), keys);
+                if (isWanted.test(pair)) {
+                    if (found.size() == PAGE) {
+                        return new Matches(found, DisplayBytes.base64(pair.getKey()), keys);
                     }
-                    add(pair.getKey(), false);
+                    found.add(pair);
                 }
                 keys++;
             }
             if (!page.getMore()) {
-                return new Listing(entries, null, keys);
+                return new Matches(found, null, keys);
             }
             next = page.getKvs(page.getKvsCount() - 1).getKey().concat(PagedKeyReader.ZERO);
-        } while (mayContinue());
-        return new Listing(entries, DisplayBytes.base64(next), keys);
+        } while (mayContinue(found));
+        return new Matches(found, DisplayBytes.base64(next), keys);
     }
 
-    private RangeResponse read(KeyRange range, int limit) {
-        return StaleReads.send(client, StaleReads.of(range).setKeysOnly(true).setLimit(limit));
+    private RangeResponse read(KeyRange range, int limit, boolean keysOnly) {
+        return StaleReads.send(
+                client, StaleReads.of(range).setKeysOnly(keysOnly).setLimit(limit));
     }
 
-    private boolean mayContinue() {
-        return entries.size() < PAGE && System.nanoTime() - deadline < 0;
+    private boolean mayContinue(List<?> found) {
+        return found.size() < PAGE && System.nanoTime() - deadline < 0;
     }
 
     private void add(ByteString key, boolean folder) {

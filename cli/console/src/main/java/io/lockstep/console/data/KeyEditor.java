@@ -70,6 +70,7 @@ public final class KeyEditor {
     /**
      * @param version 0 for a deletion
      * @param lines how the version differs from the one before; see {@link LineDiff}
+     * @param abridged whether the lines are only a part of the difference
      * @param stamp who made the change, and when; null if that is unknown
      */
     public record Change(
@@ -77,7 +78,11 @@ public final class KeyEditor {
             long version,
             int size,
             List<String> lines,
+            boolean abridged,
             @Nullable Stamp stamp) {}
+
+    /** @param lines the whole difference from the version before */
+    public record WholeVersion(Details details, List<String> lines) {}
 
     public record Stamp(long millis, String author) {
         public Stamp {
@@ -103,6 +108,17 @@ public final class KeyEditor {
         return details(at(0));
     }
 
+    /** Returns the version that the key had at a revision; 0 for the newest. */
+    public WholeVersion version(long revision) {
+        KeyValue version = at(revision);
+        ByteString before = version.getVersion() <= 1
+                ? ByteString.EMPTY
+                : unlessCompacted(version.getModRevision() - 1)
+                        .map(KeyValue::getValue)
+                        .orElse(ByteString.EMPTY);
+        return new WholeVersion(details(version), LineDiff.between(before, version.getValue()));
+    }
+
     /** Writes the value. An existing key keeps its lease. */
     public Outcome save(ByteString value, ExpectedVersion expected) {
         return change(
@@ -114,9 +130,13 @@ public final class KeyEditor {
         return change(Op.delete(key), expected);
     }
 
-    /** Writes the value that the key had at a revision, by the rules of {@code kv undo}. */
-    public Outcome revertTo(long revision, ExpectedVersion expected) {
-        KeyValue old = at(revision);
+    /**
+     * Writes the value that a revision wrote, by the rules of {@code kv undo}.
+     *
+     * @param readAt the last revision at which the key had that value, since the one that wrote it may be compacted
+     */
+    public Outcome revertTo(long revision, long readAt, ExpectedVersion expected) {
+        KeyValue old = at(readAt);
         if (old.getModRevision() != revision) {
             throw new CommandFailed("revision " + revision + " did not write this key: load the page again");
         }
@@ -159,10 +179,11 @@ public final class KeyEditor {
         RequestOp get = RequestOp.newBuilder()
                 .setRequestRange(GetOptions.DEFAULT.toRequest(key))
                 .build();
-        TxnResponse answer = InterruptibleWait.await(client.raw()
+        TxnResponse response = InterruptibleWait.await(client.raw()
                 .txn(change.toBuilder().addSuccess(get).addFailure(get).build()));
-        RangeResponse read = answer.getResponses(answer.getResponsesCount() - 1).getResponseRange();
-        return new Outcome(answer.getSucceeded(), details(first(read)));
+        RangeResponse read =
+                response.getResponses(response.getResponsesCount() - 1).getResponseRange();
+        return new Outcome(response.getSucceeded(), details(first(read)));
     }
 
     /**
@@ -207,11 +228,14 @@ public final class KeyEditor {
         long revision = version.getModRevision();
         Change stamped = lastChange(revision, revision, Duration.ofNanos(deadlineNanos - System.nanoTime()))
                 .last();
+        List<String> whole = LineDiff.between(before, version.getValue());
+        List<String> lines = LineDiff.abridged(whole);
         return new Change(
                 revision,
                 version.getVersion(),
                 version.getValue().size(),
-                LineDiff.between(before, version.getValue()),
+                lines,
+                !lines.equals(whole),
                 stamped == null ? null : stamped.stamp());
     }
 
@@ -231,6 +255,7 @@ public final class KeyEditor {
                                 change.keyValue().version(),
                                 0,
                                 List.of(),
+                                false,
                                 change.time()
                                         .map(time -> new Stamp(
                                                 time.toEpochMilli(),

@@ -100,16 +100,16 @@ public final class WatchLongPoll {
         long next = from.revision();
         long end = System.nanoTime() + PIECE.toNanos();
         while (System.nanoTime() - end < 0) {
-            WatchResponse answer = watch.poll(PIECE.dividedBy(2)).orElse(null);
-            if (answer == null) {
+            WatchResponse response = watch.poll(PIECE.dividedBy(2)).orElse(null);
+            if (response == null) {
                 watch.askProgress();
-            } else if (answer.getCompactRevision() > 0) {
-                return new EventBatch(List.copyOf(events), count, from.at(answer.getCompactRevision()), true);
-            } else if (answer.getEventsCount() == 0) {
-                next = Math.max(next, answer.getHeader().getRevision() + 1);
+            } else if (response.getCompactRevision() > 0) {
+                return new EventBatch(List.copyOf(events), count, from.at(response.getCompactRevision()), true);
+            } else if (response.getEventsCount() == 0) {
+                next = Math.max(next, response.getHeader().getRevision() + 1);
             } else {
-                count += answer.getEventsCount();
-                keepNewest(answer.getEventsList(), events);
+                count += response.getEventsCount();
+                keepNewest(response.getEventsList(), events);
                 next = events.getLast().revision() + 1;
             }
         }

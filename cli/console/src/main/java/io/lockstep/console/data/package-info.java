@@ -1,6 +1,6 @@
 /**
  * Reads and changes keys, leases and conflicts for the page. The classes keep nothing between two calls, block the
- * calling thread, and bound every answer.
+ * calling thread, and bound every response.
  */
 @NullMarked
 package io.lockstep.console.data;

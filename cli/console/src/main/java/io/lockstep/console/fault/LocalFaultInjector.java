@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class LocalFaultInjector implements FaultInjector {
     private static final List<Action> WITHOUT_LINKS = List.of(Action.PAUSE, Action.KILL, Action.HEAL);
 
-    private final Path root;
+    private final LocalSite first;
     private final Console console;
 
-    private record Node(String site, LocalNode process, LinkFaults links) {
+    private record Node(LocalSite site, LocalNode process, LinkFaults links) {
         @Nullable
         Action fault() {
             if (!process.isUp()) {
@@ -42,14 +41,14 @@ public final class LocalFaultInjector implements FaultInjector {
         }
     }
 
-    /** @param root the folder of the local cluster, which need not exist */
-    public LocalFaultInjector(Path root, Console console) {
-        this.root = root;
+    /** @param first the first local site, which need not exist */
+    public LocalFaultInjector(LocalSite first, Console console) {
+        this.first = first;
         this.console = console;
     }
 
-    /** Returns the name of the local site that has one of these endpoints. */
-    public Optional<String> siteOf(List<Endpoint> endpoints) {
+    /** Returns the local site that has one of these endpoints. */
+    public Optional<LocalSite> siteOf(List<Endpoint> endpoints) {
         return endpoints.stream()
                 .flatMap(endpoint -> node(endpoint.toString()).stream())
                 .map(Node::site)
@@ -115,7 +114,11 @@ public final class LocalFaultInjector implements FaultInjector {
     private void run(Node node, String command) {
         String[] words = Stream.concat(
                         Stream.of(command.split(" ")),
-                        Stream.of("--site", node.site(), "--dir", RawArgumentBytes.ofText(root.toString())))
+                        Stream.of(
+                                "--site",
+                                node.site().name(),
+                                "--dir",
+                                RawArgumentBytes.ofText(first.root().toString())))
                 .toArray(String[]::new);
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         Console quiet = new Console(
@@ -137,12 +140,12 @@ public final class LocalFaultInjector implements FaultInjector {
 
     private Optional<Node> node(String address) {
         try {
-            for (LocalSite site : LocalSite.all(root)) {
+            for (LocalSite site : LocalSite.all(first.root())) {
                 int index = site.cluster().endpoints().indexOf(address.replace("localhost:", "127.0.0.1:"));
                 if (index >= 0) {
                     try (LocalCluster local = LocalCluster.openReadOnly(site, console)) {
                         return Optional.of(new Node(
-                                site.name(),
+                                first.withName(site.name()),
                                 local.nodes().get(index),
                                 local.faults().read()));
                     }

@@ -41,7 +41,7 @@ public final class ConsoleHttpServer implements AutoCloseable {
          *
          * @throws CommandFailed with the line that the page shows
          */
-        Object answer(String name, RequestFields fields);
+        Object respond(String name, RequestFields fields);
     }
 
     /** Opens the port, or any free port for 0. Requests wait until {@link #start}. */
@@ -57,7 +57,7 @@ public final class ConsoleHttpServer implements AutoCloseable {
         server.setExecutor(threads);
         server.createContext("/", exchange -> {
             try (exchange) {
-                reply(exchange, handler).sendTo(exchange);
+                route(exchange, handler).sendTo(exchange);
             }
         });
         server.start();
@@ -68,36 +68,36 @@ public final class ConsoleHttpServer implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/#token=" + guard.token();
     }
 
-    private HttpReply reply(HttpExchange exchange, Handler handler) throws IOException {
+    private Response route(HttpExchange exchange, Handler handler) throws IOException {
         String path = exchange.getRequestURI().getRawPath();
         if (!TokenAndOriginGuard.isSameOrigin(exchange.getRequestHeaders())) {
-            return HttpReply.error(403, "only the console's own page may call it: open the link that kv printed");
+            return Response.error(403, "only the console's own page may call it: open the link that kv printed");
         }
         if (!path.startsWith(API)) {
-            return files.find(path).orElseGet(() -> HttpReply.error(404, "there is no such file"));
+            return files.find(path).orElseGet(() -> Response.error(404, "there is no such file"));
         }
         if (!guard.hasToken(exchange.getRequestHeaders())) {
-            return HttpReply.error(401, "the token is missing or outdated: open the whole link that kv printed");
+            return Response.error(401, "the token is missing or outdated: open the whole link that kv printed");
         }
         if (!exchange.getRequestMethod().equals("POST")) {
-            return HttpReply.error(405, "a call must be a POST");
+            return Response.error(405, "a call must be a POST");
         }
         return call(path.substring(API.length()), exchange.getRequestBody(), handler);
     }
 
-    private static HttpReply call(String name, InputStream request, Handler handler) throws IOException {
+    private static Response call(String name, InputStream request, Handler handler) throws IOException {
         byte[] body = request.readNBytes(MAX_REQUEST_BYTES);
         // Read the rest too: a browser shows no response until it has sent its whole request.
         if (request.transferTo(OutputStream.nullOutputStream()) > 0) {
-            return HttpReply.error(413, "the console can't write a value of 6 MiB or more: use \"kv put\"");
+            return Response.error(413, "the console can't write a value of 6 MiB or more: use \"kv put\"");
         }
         try {
-            return HttpReply.json(
-                    200, handler.answer(name, new RequestFields(new String(body, StandardCharsets.UTF_8))));
+            return Response.json(
+                    200, handler.respond(name, new RequestFields(new String(body, StandardCharsets.UTF_8))));
         } catch (CommandFailed failed) {
-            return HttpReply.error(422, String.valueOf(failed.getMessage()));
+            return Response.error(422, String.valueOf(failed.getMessage()));
         } catch (RuntimeException bug) {
-            return HttpReply.error(500, "this should not happen, please report it: " + bug);
+            return Response.error(500, "this should not happen, please report it: " + bug);
         }
     }
 

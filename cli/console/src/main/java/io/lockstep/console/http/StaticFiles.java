@@ -20,13 +20,13 @@ final class StaticFiles {
 
     private final Map<String, String> charts = ChartAssets.modules();
 
-    Optional<HttpReply> find(String path) throws IOException {
+    Optional<Response> find(String path) throws IOException {
         Matcher name = NAME.matcher(path.equals("/") ? "/index.html" : path);
         if (!name.matches()) {
             return Optional.empty();
         }
         return text(name.group(1))
-                .map(text -> new HttpReply(200, Objects.requireNonNull(TYPES.get(name.group(2))), text));
+                .map(text -> new Response(200, Objects.requireNonNull(TYPES.get(name.group(2))), text));
     }
 
     private Optional<String> text(String name) throws IOException {

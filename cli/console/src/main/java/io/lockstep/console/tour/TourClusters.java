@@ -116,7 +116,12 @@ public final class TourClusters implements FaultInjector, AutoCloseable {
     @Override
     public void applyToMember(Action action, String address) {
         TourSite site = siteOf(List.of(address)).orElseThrow();
-        site.apply(action, site.addresses().indexOf(address));
+        if (action == Action.HEAL && cutOff.contains(site)) {
+            // Heal ends all cuts of the site, and its link can only be healed with a majority.
+            apply(action, site);
+        } else {
+            site.apply(action, site.addresses().indexOf(address));
+        }
     }
 
     @Override

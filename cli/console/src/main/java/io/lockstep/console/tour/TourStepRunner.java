@@ -33,7 +33,7 @@ public final class TourStepRunner {
     private final ClusterMonitor monitor;
     private final TourSite a;
     private final TourSite b;
-    private final List<TimedCallResult> answers = new ArrayList<>();
+    private final List<TimedCallResult> responses = new ArrayList<>();
     private final List<OversellDemo.Sale> sales = new ArrayList<>();
     private final List<Anomaly> harms = new ArrayList<>();
 
@@ -51,15 +51,15 @@ public final class TourStepRunner {
 
     /** @param sales what each customer of the shop got */
     public record Outcome(
-            List<TimedCallResult> answers, List<Anomaly> harms, List<OversellDemo.Sale> sales, String conclusion) {}
+            List<TimedCallResult> responses, List<Anomaly> harms, List<OversellDemo.Sale> sales, String conclusion) {}
 
     /**
      * What went wrong with a call that succeeded. The page shows it in place of the call's tick.
      *
-     * @param answer the index of the call's answer
+     * @param response the index of the call's response
      * @param lost whether data is missing, and not only hidden
      */
-    public record Anomaly(int answer, String text, boolean lost) {}
+    public record Anomaly(int response, String text, boolean lost) {}
 
     /** Site {@code a} with one follower cut off. */
     private record Split(SingleMemberClient leader, SingleMemberClient alone) {}
@@ -101,7 +101,7 @@ public final class TourStepRunner {
             case LOST_SITE -> lostSite();
             case CONFLICT -> conflict();
         };
-        return new Outcome(answers, harms, sales, conclusion);
+        return new Outcome(responses, harms, sales, conclusion);
     }
 
     private String copies() {
@@ -117,7 +117,7 @@ public final class TourStepRunner {
         write(split.leader(), PRICE, "5.00");
         read(split.alone(), PRICE, ConsistencyLevel.STALE, "4.00");
         return split.alone().name()
-                + " answered on its own, but with the old price: 4.00 instead of 5.00. The answer says how old it may be.";
+                + " answered on its own, but with the old price: 4.00 instead of 5.00. The response says how old it may be.";
     }
 
     private String refused() {
@@ -204,7 +204,7 @@ public final class TourStepRunner {
     }
 
     private void markLast(String text, boolean lost) {
-        harms.add(new Anomaly(answers.size() - 1, text, lost));
+        harms.add(new Anomaly(responses.size() - 1, text, lost));
     }
 
     private void cutLink() {
@@ -247,7 +247,7 @@ public final class TourStepRunner {
                             : " failed with \"" + result.failure().reason() + "\"")
                     + ". A button or a busy machine may have disturbed the step: run it again");
         }
-        answers.add(result);
+        responses.add(result);
     }
 
     static void awaitCondition(String what, BooleanSupplier condition) {

@@ -89,5 +89,5 @@ export function useAction() {
     running.current = false;
     setState({ busy: false, error });
   };
-  return { ...state, run };
+  return { ...state, run, clearError: () => setState((old) => ({ ...old, error: '' })) };
 }

@@ -80,4 +80,22 @@ function App() {
     </main>`;
 }
 
-render(html`<${App} />`, /** @type {HTMLElement} */ (document.getElementById('app')));
+/**
+ * A link or a button often disappears once it is used. Its focus then goes to the nearest element around it that is left, so that the
+ * tab key continues from there.
+ * @param {HTMLElement} app
+ */
+function keepFocus(app) {
+  let path = /** @type {HTMLElement[]} */ ([]);
+  app.addEventListener('focusin', (event) => (path = /** @type {HTMLElement[]} */ (event.composedPath())));
+  new MutationObserver(() => {
+    const around = path.find((element) => element.isConnected);
+    if (!around || around === path[0] || document.activeElement !== document.body) return;
+    around.tabIndex = -1;
+    around.focus({ preventScroll: true });
+  }).observe(app, { childList: true, subtree: true });
+}
+
+const app = /** @type {HTMLElement} */ (document.getElementById('app'));
+keepFocus(app);
+render(html`<${App} />`, app);

@@ -1,12 +1,12 @@
 // The view Consistency: reads or writes a key at a chosen member and consistency level.
 import { call, useAction } from './api.js';
 import { SteadyLoad } from './load.js';
-import { Card, Notice, submitted, typed } from './parts.js';
+import { Card, Notice, submitted, typed, useKept } from './parts.js';
 import { Sites, STATES } from './picture.js';
-import { html, useState } from './preact.js';
+import { html, useEffect, useRef } from './preact.js';
 import { Timeline } from './timeline.js';
 
-const MAX_ANSWERS = 50;
+const MAX_RESPONSES = 50;
 const LEVELS = {
   linearizable: 'Never old. Needs a majority.',
   bounded: 'At most as old as you allow.',
@@ -37,23 +37,27 @@ const LevelChoice = ({ value, choose }) => html`
 
 /** @param {{view: View}} props */
 export function Dial({ view }) {
-  const [form, setForm] = useState({ key: view.tour ? 'clock' : 'greeting', member: '', level: 'linearizable', bound: '2s', revision: '1', value: '' });
-  const [answers, setAnswers] = useState(/** @type {Answer[]} */ ([]));
+  const [form, setForm] = useKept('consistency form', { key: view.tour ? 'clock' : 'greeting', member: '', level: 'linearizable', bound: '2s', revision: '1', value: '' });
+  const [responses, setResponses] = useKept('consistency results', /** @type {CallResult[]} */ ([]));
   const action = useAction();
+  const [newest] = responses;
+  const atArrival = useRef(newest);
+  // On a narrow screen, the results are below the form.
+  useEffect(() => void (newest !== atArrival.current && document.querySelector('.timeline li')?.scrollIntoView({ block: 'nearest' })), [newest]);
   const set = (/** @type {keyof typeof form} */ field) => (/** @type {string} */ text) => setForm((old) => ({ ...old, [field]: text }));
   const target = { key: form.key, member: form.member || (view.site.members.find((member) => member.address)?.address ?? '') };
   /** @type {Record<string, string>} */
   const options = { linearizable: 'linearizable', bounded: `bounded:${form.bound}`, revision: `revision:${form.revision}`, stale: 'stale' };
   const send = (/** @type {'read' | 'write'} */ name) =>
     action.run(async () => {
-      const answer = await call(name, { ...target, consistency: options[form.level], value: form.value });
-      setAnswers((old) => [answer, ...old].slice(0, MAX_ANSWERS));
-      if (name === 'write' && answer.result) set('revision')(answer.result.revision);
+      const response = await call(name, { ...target, consistency: options[form.level], value: form.value });
+      setResponses((old) => [response, ...old].slice(0, MAX_RESPONSES));
+      if (name === 'write' && response.result) set('revision')(response.result.revision);
     });
   return html`
     <header class="heading">
       <h1>Consistency levels</h1>
-      <p class="muted">Each read chooses between an answer that is up to date and one that is always available.</p>
+      <p class="muted">Each read chooses between a response that is up to date and one that is always available.</p>
     </header>
     <div class="split dial">
       <${Card}>
@@ -74,9 +78,9 @@ export function Dial({ view }) {
           </form>`}
         <${Notice} text=${action.error} />
       <//>
-      <${Card} title="Answers">
-        ${answers.length === 0 && html`<p class="empty">Each answer appears here, with its latency and how old it may be.</p>`}
-        <${Timeline} answers=${answers} />
+      <${Card} title="Responses">
+        ${responses.length === 0 && html`<p class="empty">Each response appears here, with its latency and how old it may be.</p>`}
+        <${Timeline} responses=${responses} />
       <//>
     </div>
     <${SteadyLoad} request=${{ ...target, consistency: Object.values(options).join(',') }} />

@@ -1,6 +1,6 @@
 // The view Help: what to do about a problem, what the words mean, and what to choose.
-import { ADVICE } from './advice.js';
-import { Card, Table } from './parts.js';
+import { adviceFor } from './advice.js';
+import { Card, Notice, Table } from './parts.js';
 import { html } from './preact.js';
 
 const TERMS = {
@@ -19,7 +19,7 @@ const CHOICES = [
   ['Selling stock, unique names', 'A transaction', 'No decision on an old value', 'Needs a majority; may have to retry'],
   ['Prices, flags, settings', 'A bounded read', 'Fast, and never older than you allow', 'Refused once a cut lasts longer than that'],
   ["Showing users their own changes", 'A read at a revision', 'Fast, and includes that write', 'Waits until the member has the write'],
-  ['Catalogues, dashboards', 'A stale read', 'Fast, and answered by any running member', 'May be old; the answer says how old at most'],
+  ['Catalogues, dashboards', 'A stale read', 'Fast, and answered by any running member', 'May be old; the response says how old at most'],
   ['Surviving the loss of a region', 'A standby site', 'A read-only copy that can take over', 'The last writes can be lost'],
   ['Carts and documents in several regions', 'A shared prefix, like carts/', 'Every site writes, even while cut off', 'Conflicts to resolve; no locks'],
 ];
@@ -28,7 +28,7 @@ const CHOICES = [
  * The problems that an injected fault explains.
  * @type {Partial<Record<Action, string[]>>}
  */
-const SYMPTOMS = { CUT: ['partition', 'majority'], SLOW: ['partition', 'majority', 'latency', 'slow'], PAUSE: ['member', 'majority', 'site'] };
+const SYMPTOMS = { CUT: ['partition', 'majority'], SLOW: ['partition', 'majority', 'latency', 'slow'], PAUSE: ['member', 'majority', 'site', 'standby'] };
 
 export const Choices = () => html`
   <${Card} title="What to choose for what">
@@ -38,13 +38,10 @@ export const Choices = () => html`
 /** @param {{names: (keyof typeof TERMS)[]}} props */
 export const Terms = ({ names }) => html`<dl class="terms">${names.map((name) => html`<div><dt>${name}</dt><dd>${TERMS[name]}</dd></div>`)}</dl>`;
 
-/** @param {{advice: (typeof ADVICE)[string], view: View}} props */
-const Advice = ({ advice: { title, steps, manual }, view: { site, tour } }) => html`
-  <${Card} title=${title} hint=${tour && title !== ADVICE.injected.title && 'In the tour, the button Heal ends any fault. For a real cluster:'}>
-    <ol class="advice">
-      ${steps.map(({ text, command }) => html`
-        <li>${text}${command && html`<pre class="value">${command.replace('REVISION', site.revision)}${site.options}</pre>`}</li>`)}
-    </ol>
+/** @param {{advice: import('./advice.js').Advice, hint: unknown}} props */
+const Advice = ({ advice: { title, steps, manual }, hint }) => html`
+  <${Card} title=${title} hint=${hint}>
+    <ol class="advice">${steps.map(({ text, command }) => html`<li>${text}${command && html`<pre class="value">${command}</pre>`}</li>`)}</ol>
     <p class="muted">The whole procedure is in the manual: <code>${manual}</code></p>
   <//>`;
 
@@ -52,9 +49,13 @@ const Advice = ({ advice: { title, steps, manual }, view: { site, tour } }) => h
 export function Help({ view }) {
   const name = view.params.get('advice') ?? '';
   const isInjected = view.site.members.some(({ id }) => SYMPTOMS[view.buttons[id]?.active ?? 'HEAL']?.includes(name));
+  const advice = adviceFor(view.site, view.picture.sites);
+  const hint = view.tour && !isInjected && 'In the tour, the button Heal ends any fault. For a real cluster:';
   return html`
     <header class="heading"><h1>Help</h1></header>
-    ${Object.hasOwn(ADVICE, name) && html`<${Advice} advice=${ADVICE[isInjected ? 'injected' : name]} view=${view} />`}
+    ${Object.hasOwn(advice, name) && (view.params.get('site') === view.site.id
+      ? html`<${Advice} advice=${advice[isInjected ? 'injected' : name]} hint=${hint} />`
+      : html`<${Notice} tone="warn" text="The site of this problem was removed or replaced. The Cluster view shows what is wrong now." />`)}
     <${Card} title="The words"><${Terms} names=${Object.keys(TERMS)} /><//>
     <${Choices} />`;
 }

@@ -1,7 +1,7 @@
 // One key: its value, its history, and the ways to change it.
 import { call, useAction, useResult } from './api.js';
 import { drafts, Editor } from './editor.js';
-import { address, Badge, Card, editable, figure, grouped, Notice, Pending, usePages, Value } from './parts.js';
+import { address, Badge, Card, editable, figure, grouped, LongText, Notice, Pending, usePages, Value } from './parts.js';
 import { html, useEffect, useMemo, useRef, useState } from './preact.js';
 
 /** @typedef {import('./keys.js').Place} Place */
@@ -9,11 +9,11 @@ import { html, useEffect, useMemo, useRef, useState } from './preact.js';
 /** @type {Record<string, string>} */
 const LINES = { '+': 'added', '-': 'removed', '…': 'muted' };
 
-/** @param {{site: string, seen: Details, to: string, done: () => void}} props */
-function Return({ site, seen, to, done }) {
+/** @param {{site: string, seen: Details, to: string, at: string, done: () => void}} props */
+function Return({ site, seen, to, at, done }) {
   const action = useAction();
   const write = async () => {
-    const { changed } = await call('back', { site, key: seen.key.base64, to, revision: seen.modRevision, hash: seen.hash });
+    const { changed } = await call('back', { site, key: seen.key.base64, to, at, revision: seen.modRevision, hash: seen.hash });
     if (!changed) throw new Error('Somebody else has changed this key, so nothing was written. Cancel, and look at it again.');
     done();
   };
@@ -29,6 +29,29 @@ function Return({ site, seen, to, done }) {
 /** @param {{millis: string, author: string} | undefined} stamp */
 const whoAndWhen = (stamp) => (stamp ? `${new Date(Number(stamp.millis)).toLocaleString()} · ${stamp.author || 'author unknown'}` : 'time and author unknown');
 
+/** @param {string} text */
+const marked = (text) => text.split('\n').map((line) => html`<span class=${LINES[line[0]]}>${line}</span>`);
+
+/** @param {{lines: string[]}} props */
+const Difference = ({ lines }) => html`<${LongText} kind="diff" text=${lines.join('\n')} render=${marked} />`;
+
+/** @param {{request: object, revision: string, part: string}} props */
+function Whole({ request, revision, part }) {
+  const { result, error } = useResult('version', request);
+  if (result?.details.modRevision !== revision) return html`<${Pending} of=${{ error }} />`;
+  return part === 'change' ? html`<${Difference} lines=${result.lines} />` : html`<${Value} ...${result.details} />`;
+}
+
+/** @param {{change: Version, request: object, children: unknown}} props the request reads the version whole */
+function Written({ change: { revision, lines, abridged }, request, children }) {
+  const [part, setPart] = useState('');
+  const toggle = (/** @type {string} */ each) => html`
+    <button aria-pressed=${each === part} onClick=${() => setPart(each === part ? '' : each)}>${`Whole ${each}`}</button>`;
+  return html`
+    ${part ? html`<${Whole} request=${request} revision=${revision} part=${part} />` : html`<${Difference} lines=${lines} />`}
+    <div class="row">${toggle('value')}${abridged && toggle('change')}${children}</div>`;
+}
+
 /** @param {{place: Place, details: Details, readOnly: boolean, changed: () => void}} props */
 function History({ place: { site, key }, details, readOnly, changed }) {
   const pages = usePages('0');
@@ -41,23 +64,26 @@ function History({ place: { site, key }, details, readOnly, changed }) {
     setBack(undefined);
     changed();
   };
-  const offer = (revision = '') => (back?.to === revision
-    ? html`<${Return} site=${site} seen=${back.seen} to=${revision} done=${done} />`
-    : html`<p class="row"><button onClick=${() => setBack({ to: revision, seen: details })}>Go back to this version</button></p>`);
+  const offer = (revision = '', at = '') => (back?.to === revision
+    ? html`<${Return} site=${site} seen=${back.seen} to=${revision} at=${at} done=${done} />`
+    : html`<button onClick=${() => setBack({ to: revision, seen: details })}>Go back to this version</button>`);
+  const changes = history.result?.changes ?? [];
+  // A version is read at the last revision that has it, because the revision that wrote it may be compacted.
+  const request = (i = 0) => ({ site, key, revision: i === 0 ? pages.from : String(BigInt(changes[i - 1].revision) - 1n) });
   return html`
     <${Card} title="History" hint="What each write changed, who made it and when.">
       <${Pending} of=${history} />
-      ${history.result?.changes.map(({ version, revision, size, lines, stamp }) => html`
+      ${changes.map(({ version, revision, size, stamp }, i) => html`
         <div class="version" key=${revision}>
           <h3>
             ${version === '0' ? 'Deleted' : `Version ${grouped(version)}`}${' '}
             <span class="muted">revision ${grouped(revision)} · ${version === '0' ? '' : `${figure(size, 'B')} · `}${whoAndWhen(stamp)}</span>
           </h3>
-          ${version !== '0' && html`<pre class="value diff" tabindex="0">${lines.map((line) => html`<span class=${LINES[line[0]]}>${line}</span>`)}</pre>`}
-          ${version !== '0' && !readOnly && revision !== details.modRevision && offer(revision)}
+          ${version !== '0' && html`
+            <${Written} change=${changes[i]} request=${request(i)}>${!readOnly && revision !== details.modRevision && offer(revision, request(i).revision)}<//>`}
         </div>`)}
       ${history.result?.changes.length === 0 && html`<p class="muted">No change was found. <code>kv history KEY</code> searches for longer.</p>`}
-      ${history.result?.compacted && html`<p class="muted">Older versions were compacted, so the last one here is shown whole.</p>`}
+      ${history.result?.compacted && html`<p class="muted">Older versions were compacted, so the last one here is shown as if it were new.</p>`}
       ${pages.buttons(history.result?.older)}
     <//>`;
 }
@@ -79,8 +105,8 @@ function Deletion({ site, seen, done }) {
     <${Notice} text=${action.error} />`;
 }
 
-/** @param {{details: Details}} props */
-function Contents({ details: { value, json, version, modRevision, createRevision, lease, hash } }) {
+/** @param {{site: string, details: Details}} props */
+function Contents({ site, details: { value, json, version, modRevision, createRevision, lease, hash } }) {
   const { kind } = useMemo(() => editable(value), [hash]);
   return value
     ? html`
@@ -89,7 +115,7 @@ function Contents({ details: { value, json, version, modRevision, createRevision
         <${Badge}>Version ${grouped(version)}<//>
         <${Badge}>Changed at revision ${grouped(modRevision)}<//>
         <${Badge}>Created at revision ${grouped(createRevision)}<//>
-        ${lease && html`<${Badge}>Lease ${lease}<//>`}
+        ${lease && html`<a class="badge" href=${address('leases', { site, lease })}>Lease ${lease}</a>`}
       </p>
       <${Value} value=${value} json=${json} />`
     : html`<p class="empty">This key does not exist.</p>`;
@@ -115,7 +141,7 @@ function StoredKey({ place, readOnly, focus }) {
     <${Card} title=${html`<code>${details.key.text}</code>`} tools=${tools}>
       <${Pending} of=${loading} />
       ${task.remove && html`<${Deletion} site=${place.site} seen=${task.remove} done=${done} />`}
-      ${task.edit ? html`<${Editor} place=${place} seen=${task.edit} done=${done} />` : html`<${Contents} details=${details} />`}
+      ${task.edit ? html`<${Editor} place=${place} seen=${task.edit} done=${done} />` : html`<${Contents} site=${place.site} details=${details} />`}
     <//>
     <${History} place=${place} details=${details} readOnly=${readOnly} changed=${done} />`;
 }

@@ -5,6 +5,9 @@ import { address, Card, counted, Notice, Pending, submitted, toBase64, toText, t
 import { html, useRef, useState } from './preact.js';
 
 const MAX_MATCHES = 100;
+
+/** A search reads all keys below its prefix. Before it is repeated, it rests this many times as long as it took. */
+const SEARCH_REST = 5;
 const BASE64 = /^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
 /** @typedef {{site: string, prefix: string, key: string}} Place */
@@ -91,17 +94,21 @@ function Folder({ place }) {
 /** @param {{place: Place, text: string}} props */
 function Matches({ place, text }) {
   const pages = usePages('');
-  const [found, setFound] = useState(/** @type {Listing} */ ({ entries: [], keys: 0, next: '' }));
+  const nothing = { entries: [], keys: 0, next: pages.from, from: pages.from };
+  const [newest, setNewest] = useState(/** @type {Listing & {from: string}} */ (nothing));
+  const found = newest.from === pages.from ? newest : nothing;
   const isBusy = (/** @type {Listing} */ sum) => sum.next !== undefined && sum.entries.length < MAX_MATCHES;
-  const error = useRepeated(pages.from, Infinity, async (isCurrent) => {
-    /** @type {Listing} */
-    let sum = { entries: [], keys: 0, next: pages.from };
-    while (isCurrent()) {
-      setFound(sum);
-      if (!isBusy(sum)) return;
+  const error = useRepeated(pages.from, 2000, async (isCurrent) => {
+    const began = performance.now();
+    for (let sum = /** @type {Listing} */ (nothing); isBusy(sum); ) {
       const more = await call('search', { site: place.site, prefix: place.prefix, text, from: sum.next });
-      sum = { entries: [...sum.entries, ...more.entries], keys: sum.keys + more.keys, next: more.next };
+      if (!isCurrent()) return;
+      const part = { entries: [...sum.entries, ...more.entries], keys: sum.keys + more.keys, next: more.next, from: pages.from };
+      // The result of the last search stays until this one is complete.
+      setNewest((old) => (isBusy(part) && old.from === part.from && !isBusy(old) ? old : part));
+      sum = part;
     }
+    await new Promise((resume) => setTimeout(resume, SEARCH_REST * (performance.now() - began)));
   });
   return html`
     <${Notice} text=${error} />

@@ -1,6 +1,6 @@
 // A steady load of reads at all consistency levels at once.
 import { call } from './api.js';
-import { Chart, Notice } from './parts.js';
+import { Chart, Notice, useKept } from './parts.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { timeAxis } from './trends.js';
 
@@ -11,13 +11,13 @@ const MAX_IN_FLIGHT = 3;
 const CHARTS = [
   { title: 'Availability', hint: 'The reads that were answered within a second.', unit: '%', of: (s) => (100 * s.answered) / s.sent },
   { title: 'Latency', hint: 'The median time of the answered reads.', unit: 'ms', of: (s) => s.latencyMillis },
-  { title: 'Proven staleness', hint: 'The oldest that an answer may have been.', unit: 'ms', of: (s) => s.stalenessMillis },
+  { title: 'Proven staleness', hint: 'The oldest that a response may have been.', unit: 'ms', of: (s) => s.stalenessMillis },
 ];
 
 /** @param {{request: {member: string, key: string, consistency: string}}} props */
 export function SteadyLoad({ request }) {
-  const [running, setRunning] = useState(false);
-  const [seconds, setSeconds] = useState(/** @type {{time: number, levels: Second[]}[]} */ ([]));
+  const [running, setRunning] = useKept('load runs', false);
+  const [seconds, setSeconds] = useKept('load seconds', /** @type {{time: number, levels: Second[]}[]} */ ([]));
   const [error, setError] = useState('');
   const newest = useRef(request);
   newest.current = request;

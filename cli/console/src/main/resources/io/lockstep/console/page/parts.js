@@ -69,6 +69,17 @@ export const Card = ({ title, hint, tools, children }) => html`
     ${children}
   </section>`;
 
+/** @param {{prefix: string, button: string, choose: (prefix: string) => void, children?: unknown}} props the prefixes are in Base64 */
+export function PrefixForm({ prefix, button, choose, children }) {
+  const [text, setText] = useState(toText(atob(prefix)));
+  return html`
+    <form class="row" onSubmit=${submitted(() => choose(toBase64(text)))}>
+      <input aria-label="Prefix" placeholder="A prefix, or nothing for all keys" value=${text} onInput=${typed(setText)} />
+      <button>${button}</button>
+      ${children}
+    </form>`;
+}
+
 /** @param {{tone?: string, children: unknown}} props */
 export const Badge = ({ tone = '', children }) => html`<span class="badge ${tone}">${children}</span>`;
 
@@ -118,18 +129,37 @@ const highlighted = (json) =>
     return i % 2 === 0 ? token : html`<span class="json-${kind}">${token}</span>`;
   });
 
-/** @param {{value: Bytes, json?: string}} props */
-export function Value({ value, json }) {
+/** @param {{text: string, render?: (shown: string) => unknown, kind?: string}} props */
+export function LongText({ text, render = String, kind = '' }) {
   const [length, setLength] = useState(PIECE);
-  const text = json ?? value.text;
-  const shown = text.slice(0, length);
   return html`
-    <pre class="value" tabindex="0">${text ? (json ? highlighted(shown) : shown) : html`<i class="muted">empty</i>`}</pre>
+    <pre class="value ${kind}" tabindex="0">${text ? render(text.slice(0, length)) : html`<i class="muted">empty</i>`}</pre>
     ${text.length > length && html`
       <p class="row muted">
         The first ${grouped(length)} of ${grouped(text.length)} characters.
         <button type="button" onClick=${() => setLength(4 * length)}>Show more</button>
       </p>`}`;
+}
+
+/** @param {{value: Bytes, json?: string}} props */
+export const Value = ({ value, json }) => html`<${LongText} text=${json ?? value.text} render=${json && highlighted} />`;
+
+const kept = new Map();
+
+/**
+ * As useState, but the value survives a visit to another view.
+ * @template T
+ * @param {string} name
+ * @param {T} initial
+ * @returns {[T, (change: T | ((old: T) => T)) => void]}
+ */
+export function useKept(name, initial) {
+  const [, redraw] = useState({});
+  if (!kept.has(name)) kept.set(name, initial);
+  return [kept.get(name), (change) => {
+    kept.set(name, change instanceof Function ? change(kept.get(name)) : change);
+    redraw({});
+  }];
 }
 
 /**

@@ -1,7 +1,7 @@
 // The picture of the sites, their members and their links, with the buttons that cause faults.
 import { call, useAction } from './api.js';
-import { Badge, bound, counted, Notice } from './parts.js';
-import { html, useState } from './preact.js';
+import { Badge, bound, counted, Notice, useKept } from './parts.js';
+import { html, useEffect } from './preact.js';
 
 /** More members than this don't fit into a ring, and are shown in rows. */
 const MAX_RING = 9;
@@ -13,7 +13,7 @@ export const STATES = {
   LEARNER: { text: 'Learner', tone: 'good', sign: '✓' },
   NO_LEADER: { text: 'Sees no leader', tone: 'warn', sign: '!' },
   REFUSES: { text: 'No access', tone: 'warn', sign: '?' },
-  SILENT: { text: 'No answer', tone: 'bad', sign: '✕' },
+  SILENT: { text: 'No response', tone: 'bad', sign: '✕' },
   PENDING: { text: 'Connecting', tone: '', sign: '…' },
 };
 
@@ -66,12 +66,18 @@ function MemberNode({ member, at, buttons, chosen, choose }) {
     <//>`;
 }
 
-/** @param {{site: Site, member?: Member, view: View, chooseSite: () => void}} props */
-function FaultButtons({ site, member, view, chooseSite }) {
+/** @param {{site: Site, member?: Member, view: View, choose: (id: string) => void}} props */
+function FaultButtons({ site, member, view, choose }) {
   const action = useAction();
   const { id } = member ?? site;
   const { offered = [], active = undefined } = view.buttons[id] ?? {};
-  const hint = member ? html`or select another, or the <button onClick=${chooseSite}>whole site</button>` : 'or select a member';
+  // An error such as "does not run" is outdated once the member runs, even if it was started in a terminal.
+  useEffect(() => void (active === 'KILL' || action.clearError()), [id, active]);
+  const press = (/** @type {Action} */ each) => {
+    choose(id);
+    action.run(() => call('fault', { action: each, id }));
+  };
+  const hint = member ? html`or select another, or the <button onClick=${() => choose(site.id)}>whole site</button>` : 'or select a member';
   return html`
     <div class="row faults" role="group" aria-label="Faults of site ${site.name}">
       <span class="subject">
@@ -79,7 +85,7 @@ function FaultButtons({ site, member, view, chooseSite }) {
         <span class="muted">${action.busy ? 'working…' : hint}</span>
       </span>
       ${offered.map((each) => html`
-        <button aria-pressed=${each === active} aria-disabled=${action.busy} onClick=${() => action.run(() => call('fault', { action: each, id }))}>
+        <button aria-pressed=${each === active} aria-disabled=${action.busy} onClick=${() => press(each)}>
           ${ACTIONS[each].button}
         </button>`)}
     </div>
@@ -103,11 +109,12 @@ function Role({ site, picture }) {
 
 /** @param {{site: Site, view: View}} props */
 function SiteCard({ site, view }) {
-  const [chosen, setChosen] = useState('');
+  const [chosen, setChosen] = useKept(`target ${site.id}`, '');
   const { members } = site;
   // A fault hits the whole site only if the user has asked for that.
   const targets = members.filter(({ id }) => view.buttons[id]?.offered.length);
-  const target = chosen === site.id ? undefined : (targets.find(({ id }) => id === chosen) ?? targets[targets.length - 1]);
+  const fallback = targets.findLast(({ id }) => view.buttons[id]?.active) ?? targets.at(-1);
+  const target = chosen === site.id ? undefined : (targets.find(({ id }) => id === chosen) ?? fallback);
   const shape = members.length > MAX_RING ? 'rows' : members.length > 4 ? 'large' : members.length > 2 ? '' : 'flat';
   return html`
     <section class="card site" aria-label="Site ${site.name}">
@@ -122,7 +129,7 @@ function SiteCard({ site, view }) {
               chosen=${member === target} choose=${() => setChosen(member.id)} />`)}
       </div>
       ${targets.length > 0 &&
-        html`<${FaultButtons} site=${site} member=${target} view=${view} chooseSite=${() => setChosen(site.id)} />`}
+        html`<${FaultButtons} site=${site} member=${target} view=${view} choose=${setChosen} />`}
     </section>`;
 }
 

@@ -1,8 +1,8 @@
 // The view Space: which prefixes have the most bytes.
 import { useResult } from './api.js';
 import { KeyLink, bytesOf } from './keys.js';
-import { address, Card, figure, grouped, Notice, submitted, Table, toBase64, toText, typed } from './parts.js';
-import { html, useState } from './preact.js';
+import { address, Card, figure, grouped, Notice, PrefixForm, Table } from './parts.js';
+import { html } from './preact.js';
 
 /** @type {(row: SpaceRow, site: Site) => unknown} */
 function name({ name: bytes, folder, others }, site) {
@@ -13,9 +13,8 @@ function name({ name: bytes, folder, others }, site) {
 
 /** @param {{site: Site, prefix: string}} props */
 function Tree({ site, prefix }) {
-  const [text, setText] = useState(toText(atob(prefix)));
   const { result, error, reload } = useResult('space', { site: site.id, prefix });
-  const count = () => (toBase64(text) === prefix ? reload() : location.assign(address('space', { site: site.id, prefix: toBase64(text) })));
+  const count = (/** @type {string} */ wanted) => (wanted === prefix ? reload() : location.assign(address('space', { site: site.id, prefix: wanted })));
   const rows = result?.map((row) => [
     html`<div class="clipped" style=${{ paddingLeft: `${20 * row.depth}px` }}>${name(row, site)}</div>`,
     html`<span class="row"><progress aria-hidden="true" max=${result[0].bytes || 1} value=${row.bytes} />${figure(row.bytes, 'B')}</span>`,
@@ -24,10 +23,7 @@ function Tree({ site, prefix }) {
   ]);
   return html`
     <${Card} title="Keys and bytes by prefix" hint="The newest values count. Older versions take space too, until a compaction.">
-      <form class="row" onSubmit=${submitted(count)}>
-        <input aria-label="Prefix" placeholder="All keys" value=${text} onInput=${typed(setText)} />
-        <button>Count</button>
-      </form>
+      <${PrefixForm} prefix=${prefix} button="Count" choose=${count} />
       <${Notice} text=${error} />
       ${rows ? html`<${Table} columns=${['Name', 'Bytes', 'Keys', 'Writes']} rows=${rows} />` : !error && html`<p class="empty">Counting…</p>`}
     <//>`;

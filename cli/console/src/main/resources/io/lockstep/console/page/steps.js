@@ -24,14 +24,14 @@ export const STEPS = [
     texts: ['Now the network fails. One member is cut off from the other two, but its customers still reach it. Meanwhile, the price rises from 4.00 to 5.00.'],
     run: 'STALE',
     button: 'Cut one off, and ask it for the price',
-    lesson: 'A stale read gives you an answer even now. The cost is that it may be old: watch the staleness of that member climb in the chart.',
+    lesson: 'A stale read gives you a response even now. The cost is that it may be old: watch the staleness of that member climb in the chart.',
   },
   {
     title: 'A linearizable read is refused',
     texts: ['The network fails in the same way. This time the customer insists on the current price, with a linearizable read.'],
     run: 'REFUSED',
     button: 'Ask for the current price',
-    lesson: 'A linearizable read misses no write of its site. The cost is that you may get no answer: a member that is cut off can answer or be sure, but not both.',
+    lesson: 'A linearizable read misses no write of its site. The cost is that you may get no response: a member that is cut off can answer or be sure, but not both.',
   },
   {
     title: 'The leader dies',
@@ -74,7 +74,7 @@ export const STEPS = [
   {
     title: 'Your choice, for each read',
     texts: [
-      'Synchronise where a wrong answer is worse than none. Replicate where no answer is worse than an old one.',
+      'Synchronise where a wrong response is worse than none. Replicate where no response is worse than an old one.',
       'Two more kinds of read lie in between. A bounded read is stale only up to a limit that you set. Each write gets a number, its revision, and a read can insist on including it.',
       'These clusters are yours to break. Use the buttons in the picture, and try all four kinds of read in the Consistency view.',
     ],

@@ -2,9 +2,9 @@
 import { call, useAction } from './api.js';
 import { Conflicts } from './conflicts.js';
 import { Choices, Terms } from './help.js';
-import { address, Badge, Notice } from './parts.js';
+import { address, Badge, Notice, useKept } from './parts.js';
 import { Sites } from './picture.js';
-import { html, useEffect, useRef, useState } from './preact.js';
+import { html, useEffect, useRef } from './preact.js';
 import { STEPS } from './steps.js';
 import { Timeline } from './timeline.js';
 import { LinkTrend, MemberTrend, RevisionTrend } from './trends.js';
@@ -13,9 +13,6 @@ const CHART_SECONDS = 60;
 
 /** The step to return to after a visit to another view. */
 let lastIndex = 0;
-
-/** @type {(Results['step'] | undefined)[]} */
-const outcomes = [];
 
 /** @param {number} index */
 const stepAt = (index) => address('tour', { step: String(index + 1) });
@@ -68,7 +65,7 @@ function Step({ index, outcome, setOutcome }) {
       <${Notice} text=${action.error} />
       ${outcome && html`
         <${Sales} sales=${outcome.sales} />
-        <${Timeline} answers=${outcome.answers} harms=${outcome.harms} brief />
+        <${Timeline} responses=${outcome.responses} harms=${outcome.harms} brief />
         <div class="lesson ${isHarmful(outcome) ? 'bad' : ''}" role="status"><p><b>${outcome.conclusion}</b></p><p>${lesson}</p></div>`}
       <p class="row onward">
         <a class="button ${outcome || !run ? 'primary' : ''}" href=${isLast ? address('dial') : stepAt(index + 1)}>
@@ -81,8 +78,7 @@ function Step({ index, outcome, setOutcome }) {
 
 /** @param {{index: number, view: View}} props */
 function Scene({ index, view }) {
-  const [outcome, setOutcome] = useState(outcomes[index]);
-  outcomes[index] = outcome;
+  const [outcome, setOutcome] = useKept(`outcome ${index}`, /** @type {Results['step'] | undefined} */ (undefined));
   const { run } = STEPS[index];
   const now = view.moments[view.moments.length - 1].time;
   const recent = { ...view, moments: view.moments.filter((moment) => moment.time > now - CHART_SECONDS) };

@@ -5,7 +5,7 @@ import { html } from './preact.js';
 /** A chart spans at least this long, and grows with the history. */
 const MIN_SECONDS = 60;
 
-/** Rates are averaged over this many moments, because the answers don't arrive exactly once a round. */
+/** Rates are averaged over this many moments, because the responses don't arrive exactly once a round. */
 const RATE_MOMENTS = 4;
 
 /** A promotion or a restore skips revisions. No cluster writes this many a second. */

@@ -9,7 +9,7 @@ type Figures = {
 type Member = { id: string; name: string; address: string; state: State; figures?: Figures };
 type Site = {
   id: string; name: string; role?: 'LEADS' | 'FOLLOWS' | 'SUPERSEDED'; hasLeader: boolean; revision: string; conflicts: number;
-  options: string; members: Member[];
+  options: string; localOptions?: string; source?: { id: string; endpoints: string; listedAs?: string }; members: Member[];
 };
 type Link = { from: string; to: string; prefix?: string; trouble: string; behindMillis?: number };
 type Problem = { site: string; critical: boolean; text: string; advice: string };
@@ -24,13 +24,15 @@ type SpaceRow = { name: Bytes; folder: boolean; depth: number; keys: number; byt
 type Details = {
   key: Bytes; value?: Bytes; json?: string; modRevision: string; createRevision: string; version: string; lease?: string; hash: string;
 };
+type Version = { revision: string; version: string; size: number; lines: string[]; abridged: boolean; stamp?: { millis: string; author: string } };
 type Lease = { id: string; remainingSeconds: number; grantedSeconds: number; keyCount: number; keys: Bytes[] };
-type HeldLock = { name: Bytes; holders: { lease: string; kind: string; value: Bytes; sinceRevision: string }[]; waiting: number };
+type Participant = { lease: string; kind: string; value: Bytes; sinceRevision: string };
+type HeldLock = { name: Bytes; holders: Participant[]; waiters: Participant[]; waiting: number; hasMore: boolean };
 type Change = { revision: string; key: Bytes; value?: Bytes };
 type Conflict = { key: Bytes; versions: string; sides: { site: string; timeMillis: number; value?: Bytes; json?: string }[] };
 
-type Harm = { answer: number; text: string; lost: boolean };
-type Answer = {
+type Harm = { response: number; text: string; lost: boolean };
+type CallResult = {
   member: string; action: string; key: string; timeMillis: number; latencyMillis: number;
   result?: { value?: Bytes; revision: string; stalenessMillis?: number };
   failure?: { reason: string; unknown: boolean };
@@ -45,19 +47,20 @@ type Results = {
   search: Listing;
   space: SpaceRow[];
   key: Details;
-  history: { changes: { revision: string; version: string; size: number; lines: string[]; stamp?: { millis: string; author: string } }[]; older?: string; compacted: boolean };
-  leases: { total: number; next?: number; leases: Lease[]; locks: HeldLock[] };
+  history: { changes: Version[]; older?: string; compacted: boolean };
+  version: { details: Details; lines: string[] };
+  leases: { total?: number; next?: string; leases: Lease[]; locks: HeldLock[] };
   watch: { events: Change[]; count: number; next: string; gap: boolean };
   conflicts: { prefixes: string[]; conflicts: Conflict[]; next?: string };
-  read: Answer;
+  read: CallResult;
   load: Second[];
-  write: Answer;
+  write: CallResult;
   save: { changed: boolean; current: Details };
   back: { changed: boolean; current: Details };
   delete: { changed: boolean; current: Details };
   resolve: boolean;
   fault: Update['buttons'];
-  step: { answers: Answer[]; harms: Harm[]; sales: ('SOLD' | 'OVERSOLD' | 'NONE_LEFT')[]; conclusion: string };
+  step: { responses: CallResult[]; harms: Harm[]; sales: ('SOLD' | 'OVERSOLD' | 'NONE_LEFT')[]; conclusion: string };
 };
 
 /** What every view gets: the moments so far, the newest picture, the chosen site and the parameters of the address. */

@@ -137,7 +137,7 @@ final class ClusterViewBuilderTest {
     }
 
     @Test
-    void address_thatLeadsToAnotherMember_doesNotCountAsAnAnswer() {
+    void address_thatLeadsToAnotherMember_doesNotCountAsAResponse() {
         answers("n1", status(1, 1, 1));
         answers("n2", status(1, 1, 1));
 

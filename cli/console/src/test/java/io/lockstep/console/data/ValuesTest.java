@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,10 +37,21 @@ final class ValuesTest {
     }
 
     @Test
-    void difference_thatIsTooLong_saysSo() {
-        assertThat(LineDiff.between(copyFromUtf8("a\n".repeat(100_000)), copyFromUtf8("b\n".repeat(100_000))))
-                .hasSize(201)
-                .endsWith("… further differences are not shown");
+    void difference_thatIsTooLong_isWholeUntilItIsAbridged() {
+        List<String> whole = LineDiff.between(copyFromUtf8("a\n".repeat(100_000)), copyFromUtf8("b\n".repeat(100_000)));
+
+        assertThat(Collections.frequency(whole, "- a")).isEqualTo(100_000);
+        assertThat(Collections.frequency(whole, "+ b")).isEqualTo(100_000);
+        assertThat(LineDiff.abridged(whole)).hasSize(201).endsWith("… further differences are not shown");
+    }
+
+    @Test
+    void difference_deepInALongLine_isShownWithItsContext() {
+        String line = "a".repeat(5_000) + "%s" + "z".repeat(5_000);
+        String shown = "…" + "a".repeat(40) + "%s" + "z".repeat(40) + "…";
+
+        assertThat(LineDiff.between(copyFromUtf8(line.formatted("old")), copyFromUtf8(line.formatted("newer"))))
+                .containsExactly("- " + shown.formatted("old"), "+ " + shown.formatted("newer"));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalClusterFile;
+import io.lockstep.cli.command.LocalSite;
 import io.lockstep.console.fault.FaultInjector.Action;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
@@ -31,7 +32,8 @@ final class LocalFaultInjectorTest {
     void buttons_ofANodeOfKvUp_areThoseOfTheTourAndRunItsCommands(@TempDir Path folder) throws IOException {
         new LocalClusterFile("token", List.of(1000, 1010, 1020)).write(folder);
         LocalFaultInjector faults = new LocalFaultInjector(
-                folder, new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), folder, false));
+                new LocalSite(folder, LocalSite.FIRST),
+                new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), folder, false));
 
         assertThat(faults.ofMember("127.0.0.1:1010"))
                 .isEqualTo(new FaultInjector.Buttons(List.of(Action.values()), Action.KILL));

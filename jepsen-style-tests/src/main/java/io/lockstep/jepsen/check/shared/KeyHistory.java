@@ -23,7 +23,7 @@ final class KeyHistory {
     final String key;
     final SharedPrefix prefix;
     final List<KeyWrite> writes = new ArrayList<>();
-    /** The operations whose answers showed each value, as visible or in a conflict. */
+    /** The operations whose responses showed each value, as visible or in a conflict. */
     final Map<String, List<Operation>> sightings = new HashMap<>();
     /** The versions of the key's conflict at the end of the run; empty if it has none. */
     final List<ConflictingVersion> listed = new ArrayList<>();

@@ -5,9 +5,9 @@ import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.check.ViolationCollector;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +37,7 @@ final class ResurrectionChecker {
         this.originNanos = input.originNanos();
         this.bounds = input.history().stream()
                 .filter(operation -> operation.action() instanceof Action.AskLag && operation.outcome() == Outcome.OK)
-                .filter(operation -> operation.known().stalenessMillis() != Answer.UNPROVEN)
+                .filter(operation -> operation.known().stalenessMillis() != Response.UNPROVEN)
                 .toList();
     }
 

@@ -38,7 +38,7 @@ public record ManagedRecipeHistory(
 
     /**
      * @param cuts how often a client was partitioned for longer than its lease's TTL
-     * @param breaks how many connections broke before an answer
+     * @param breaks how many connections broke before a response
      * @param surprises unexpected exceptions, and users that did not stop
      */
     record OfClients(int cuts, int breaks, List<String> surprises) {}

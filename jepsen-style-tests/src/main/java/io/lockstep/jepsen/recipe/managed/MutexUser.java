@@ -79,7 +79,7 @@ final class MutexUser implements Runnable {
 
     private void use(Compare held) {
         long acquiredNanos = System.nanoTime();
-        long heldNanos = acquiredNanos - 1; // the lease may have ended before the answer arrived
+        long heldNanos = acquiredNanos - 1; // the lease may have ended before the response arrived
         long revision = mutex.revision();
         String holder = context.name() + "-" + holds.size();
         List<LockOrPermitHold.FencedWrite> marks = new ArrayList<>();

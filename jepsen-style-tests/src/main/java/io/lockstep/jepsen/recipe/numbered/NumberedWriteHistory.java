@@ -14,7 +14,7 @@ import java.util.function.LongBinaryOperator;
  * What the users of numbered writes did, and the check of that history.
  *
  * @param newTimelines whether the retry of a write may have reached another site or a restored cluster
- * @param breaks how often a connection broke just before an answer
+ * @param breaks how often a connection broke just before a response
  */
 public record NumberedWriteHistory(
         List<NumberedWriteRecord> sent, boolean newTimelines, int breaks, List<String> surprises) {
@@ -31,7 +31,7 @@ public record NumberedWriteHistory(
         for (NumberedWriteRecord write : sent) {
             String before = replaced.get(new Call(write.user(), write.number()));
             if (write.outcome() == Outcome.OK
-                    ? !write.answer().equals(before)
+                    ? !write.response().equals(before)
                     : write.outcome() == Outcome.FAIL && before != null) {
                 violations.violation(
                         "W2: %s, but the log says: %s", write, before == null ? "not executed" : "replaced " + before);
@@ -49,7 +49,7 @@ public record NumberedWriteHistory(
         return violations.result(
                 "exactly once",
                 String.format(
-                        "%d acknowledged, %d failed, %d unknown; %d answers were cut off",
+                        "%d acknowledged, %d failed, %d unknown; %d responses were cut off",
                         count(Outcome.OK), count(Outcome.FAIL), count(Outcome.UNKNOWN), breaks));
     }
 
@@ -58,7 +58,7 @@ public record NumberedWriteHistory(
      * After a compaction, the cluster knows that the write was executed, but not what it read.
      */
     private boolean isExplained(NumberedWriteRecord write) {
-        return write.answer().startsWith(newTimelines ? "lockstep: " : "lockstep: the write was carried out");
+        return write.response().startsWith(newTimelines ? "lockstep: " : "lockstep: the write was carried out");
     }
 
     /** Returns the value that each executed write has replaced. */

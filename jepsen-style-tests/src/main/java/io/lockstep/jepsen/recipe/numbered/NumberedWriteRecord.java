@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.recipe.numbered;
 
+import com.google.gson.annotations.SerializedName;
 import io.lockstep.jepsen.history.Outcome;
 
 /**
@@ -8,9 +9,14 @@ import io.lockstep.jepsen.history.Outcome;
  *
  * @param user the prefix of the user's keys
  * @param number counts the user's writes from 1, in the order in which they were started
- * @param answer the value that the write has replaced, which is 0 for none; or the error
+ * @param response the value that the write has replaced, which is 0 for none; or the error
  */
-public record NumberedWriteRecord(String user, long number, Outcome outcome, String answer, long startNanos) {
+public record NumberedWriteRecord(
+        String user,
+        long number,
+        Outcome outcome,
+        @SerializedName("answer") String response,
+        long startNanos) {
     static final String PUT = "/put";
     static final String SUM = "/sum";
 }

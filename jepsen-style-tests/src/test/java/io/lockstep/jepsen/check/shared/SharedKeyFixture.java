@@ -5,12 +5,12 @@ import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.ConflictingVersion;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Response;
 import io.lockstep.jepsen.history.SiteRestore;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,7 +55,7 @@ final class SharedKeyFixture {
 
     SharedKeyFixture resolve(String value, boolean succeeded, String... replaces) {
         Action action = new Action.Resolve(key, rivals(replaces), isDeletion(value) ? null : value);
-        return add(value, action, Outcome.OK, new Answer(1, succeeded, List.of()));
+        return add(value, action, Outcome.OK, new Response(1, succeeded, List.of()));
     }
 
     SharedKeyFixture read(String site, String value) {
@@ -63,7 +63,7 @@ final class SharedKeyFixture {
     }
 
     SharedKeyFixture lag(String site, long millis) {
-        return add(site, new Action.AskLag(prefix.text()), Outcome.OK, new Answer(1, true, List.of(), millis));
+        return add(site, new Action.AskLag(prefix.text()), Outcome.OK, new Response(1, true, List.of(), millis));
     }
 
     SharedKeyFixture idle(int seconds) {
@@ -130,15 +130,15 @@ final class SharedKeyFixture {
                 : new Action.Replace(Map.of(key, value), List.of(), awaitsSites);
     }
 
-    private Answer seeing(String value, List<Long> missing) {
+    private Response seeing(String value, List<Long> missing) {
         List<KeyVersion> found = isDeletion(value) ? List.of() : List.of(new KeyVersion(key, value, 1, 1, 1));
-        return new Answer(1, true, found, Answer.UNPROVEN, new Answer.Acknowledged(true, missing));
+        return new Response(1, true, found, Response.UNPROVEN, new Response.Acknowledged(true, missing));
     }
 
-    private SharedKeyFixture add(String site, Action action, Outcome outcome, Answer answer) {
+    private SharedKeyFixture add(String site, Action action, Outcome outcome, Response response) {
         int node = site.startsWith("a") ? 1 : 2;
         history.add(
-                new Operation(history.size(), node, node, action, nowNanos, nowNanos + 1, outcome, answer, "error"));
+                new Operation(history.size(), node, node, action, nowNanos, nowNanos + 1, outcome, response, "error"));
         return idle(1);
     }
 }

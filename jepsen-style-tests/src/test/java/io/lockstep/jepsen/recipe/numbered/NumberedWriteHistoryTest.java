@@ -2,6 +2,7 @@ package io.lockstep.jepsen.recipe.numbered;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Outcome;
@@ -14,8 +15,8 @@ import org.junit.jupiter.api.Test;
 class NumberedWriteHistoryTest {
     private static final List<NumberedWriteRecord> TWO = List.of(sent(1, Outcome.OK, "0"), sent(2, Outcome.OK, "1"));
 
-    private static NumberedWriteRecord sent(long number, Outcome outcome, String answer) {
-        return new NumberedWriteRecord("u", number, outcome, answer, 0);
+    private static NumberedWriteRecord sent(long number, Outcome outcome, String response) {
+        return new NumberedWriteRecord("u", number, outcome, response, 0);
     }
 
     private static List<String> problems(List<NumberedWriteRecord> sent, long... sums) {
@@ -28,6 +29,14 @@ class NumberedWriteHistoryTest {
         return new NumberedWriteHistory(sent, false, 0, List.of())
                 .check(new EventLog(changes, sums.length + 1), (from, to) -> to - from)
                 .problems();
+    }
+
+    @Test
+    void write_savedByAnEarlierRelease_hasItsResponse() {
+        assertThat(new Gson()
+                        .fromJson("{\"answer\": \"7\"}", NumberedWriteRecord.class)
+                        .response())
+                .isEqualTo("7");
     }
 
     @Test

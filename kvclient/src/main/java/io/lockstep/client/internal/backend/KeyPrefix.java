@@ -16,7 +16,7 @@ import io.lockstep.client.KeyRange;
 import java.util.Objects;
 
 /**
- * The prefix that the keys of a keyspace have in the store. Adds it to requests, and removes it from answers.
+ * The prefix that the keys of a keyspace have in the store. Adds it to requests, and removes it from responses.
  *
  * <p>An empty key stays empty, so that the server refuses it. Otherwise it would become the bare prefix, a key that the
  * keyspace's range of all keys does not contain.
@@ -99,9 +99,9 @@ public record KeyPrefix(ByteString bytes) {
         return stored.toBuilder().setKey(removeFrom(stored.getKey())).build();
     }
 
-    public RangeResponse removeFrom(RangeResponse answer) {
-        RangeResponse.Builder changed = answer.toBuilder().clearKvs();
-        answer.getKvsList().forEach(each -> changed.addKvs(removeFrom(each)));
+    public RangeResponse removeFrom(RangeResponse response) {
+        RangeResponse.Builder changed = response.toBuilder().clearKvs();
+        response.getKvsList().forEach(each -> changed.addKvs(removeFrom(each)));
         return changed.build();
     }
 
@@ -109,8 +109,8 @@ public record KeyPrefix(ByteString bytes) {
      * Removes the prefix from the keys that the transaction has read. Other results stay unchanged, since a keyspace
      * does not expose them.
      */
-    public TxnResponse removeFrom(TxnResponse answer) {
-        TxnResponse.Builder changed = answer.toBuilder();
+    public TxnResponse removeFrom(TxnResponse response) {
+        TxnResponse.Builder changed = response.toBuilder();
         for (ResponseOp.Builder step : changed.getResponsesBuilderList()) {
             if (step.hasResponseRange()) {
                 step.setResponseRange(removeFrom(step.getResponseRange()));
@@ -121,8 +121,8 @@ public record KeyPrefix(ByteString bytes) {
         return changed.build();
     }
 
-    public WatchResponse removeFrom(WatchResponse answer) {
-        WatchResponse.Builder changed = answer.toBuilder();
+    public WatchResponse removeFrom(WatchResponse response) {
+        WatchResponse.Builder changed = response.toBuilder();
         for (Event.Builder event : changed.getEventsBuilderList()) {
             event.setKv(removeFrom(event.getKv()));
             if (event.hasPrevKv()) {

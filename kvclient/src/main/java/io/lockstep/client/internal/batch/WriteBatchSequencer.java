@@ -118,9 +118,9 @@ public final class WriteBatchSequencer<W extends WriteBatchSequencer.Entry> {
     }
 
     /**
-     * Records an answer.
+     * Records a response.
      *
-     * @param results how many writes of the open batch have a result; 0 if the answer is only a ticket
+     * @param results how many writes of the open batch have a result; 0 if the response is only a ticket
      */
     public void answered(int results, String ticket, long nowNanos) {
         id.setTicket(ticket);

@@ -52,8 +52,8 @@ public record AttemptFailure(
     enum Evidence {
         /** No connection was made. */
         NO_CONNECTION,
-        /** A connection was made, but no answer came. */
-        NO_ANSWER,
+        /** A connection was made, but no response came. */
+        NO_RESPONSE,
         /** The server has answered. */
         SERVER
     }
@@ -63,11 +63,11 @@ public record AttemptFailure(
     /** The prefix of the error text when a user's interceptor or channel has thrown. */
     static final String NOT_SENT = "could not be sent";
 
-    /** The error text when no answer has arrived by the deadline. */
+    /** The error text when no response has arrived by the deadline. */
     static final String NOT_IN_TIME = "no answer within the deadline";
 
-    /** A read has timed out while its answer was arriving. A smaller read may succeed. */
-    static final AttemptFailure SLOW_ANSWER = new AttemptFailure(
+    /** A read has timed out while its response was arriving. A smaller read may succeed. */
+    static final AttemptFailure SLOW_RESPONSE = new AttemptFailure(
             Status.Code.DEADLINE_EXCEEDED,
             "the answer was still arriving at the deadline",
             Effect.DEFINITE,
@@ -144,7 +144,7 @@ public record AttemptFailure(
         AttemptFailure sent = of(status, false, true);
         AttemptFailure unsent =
                 new AttemptFailure(sent.code, sent.text, sent.effect, sent.retry, Evidence.NO_CONNECTION, sent.cause);
-        return sent.evidence == Evidence.NO_ANSWER && TlsProblem.of(unsent).isPresent() ? unsent : sent;
+        return sent.evidence == Evidence.NO_RESPONSE && TlsProblem.of(unsent).isPresent() ? unsent : sent;
     }
 
     /**
@@ -161,7 +161,7 @@ public record AttemptFailure(
         if (!handedOver) {
             return Evidence.NO_CONNECTION;
         }
-        return SENT_BY_GRPC.contains(status.getCode()) && !isFromServer(text) ? Evidence.NO_ANSWER : Evidence.SERVER;
+        return SENT_BY_GRPC.contains(status.getCode()) && !isFromServer(text) ? Evidence.NO_RESPONSE : Evidence.SERVER;
     }
 
     /** Returns this failure for a numbered write that may have happened. Such a write is as safe to repeat as a read. */
@@ -170,9 +170,9 @@ public record AttemptFailure(
         return new AttemptFailure(code, text, Effect.UNKNOWN, again, evidence, cause);
     }
 
-    /** Whether a read has failed because its answer was too large for the link and the timeout. */
-    public static boolean isSlowAnswer(ClientException failed) {
-        return failed.reason().equals(SLOW_ANSWER.text);
+    /** Whether a read has failed because its response was too large for the link and the timeout. */
+    public static boolean isSlowResponse(ClientException failed) {
+        return failed.reason().equals(SLOW_RESPONSE.text);
     }
 
     boolean isTimeout() {

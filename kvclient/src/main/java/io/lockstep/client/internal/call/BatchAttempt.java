@@ -140,13 +140,13 @@ final class BatchAttempt<Q, A> implements CallAttempt.Owner<Q, A> {
     }
 
     @Override
-    public void answered(EndpointChannel channel, A answer) {
-        balancer().answered(channel, answer);
-        if (answer instanceof BatchResponse results) {
+    public void answered(EndpointChannel channel, A response) {
+        balancer().answered(channel, response);
+        if (response instanceof BatchResponse results) {
             balancer().written(results);
             writer.answered(results.getNext(), results);
         } else {
-            writer.answered((TicketResponse) answer, BatchResponse.getDefaultInstance());
+            writer.answered((TicketResponse) response, BatchResponse.getDefaultInstance());
         }
     }
 

@@ -85,7 +85,7 @@ public final class BlockingCallAdapter {
     }
 
     private <A> A runUntil(CompletableFuture<A> result) {
-        result.whenComplete((answer, failure) -> add(() -> {}));
+        result.whenComplete((response, failure) -> add(() -> {}));
         try {
             while (!result.isDone()) {
                 tasks.take().run();

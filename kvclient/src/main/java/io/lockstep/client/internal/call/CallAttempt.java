@@ -49,7 +49,7 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
         /** Cancels the attempt if the call was cancelled, or the client closed, while it was being sent. */
         void cancelIfUnwanted();
 
-        void answered(EndpointChannel channel, A answer);
+        void answered(EndpointChannel channel, A response);
 
         void failed(EndpointChannel channel, RetryPlan.Failed attempt);
     }
@@ -59,7 +59,7 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
     private final RequestSentTracer sentTracer = new RequestSentTracer();
     private final @Nullable SilentMemberDetector detector;
     private @Nullable String token;
-    private @Nullable A answer;
+    private @Nullable A response;
 
     /** The gRPC call, once it is sent. Written by the sending thread, read by the cancelling thread. */
     private volatile @Nullable ClientCall<Q, A> sent;
@@ -190,23 +190,23 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
 
     @Override
     public void onHeaders(Metadata headers) {
-        movable = false; // On a thin link, the parts of an answer may be far apart.
+        movable = false; // On a thin link, the parts of a response may be far apart.
     }
 
     @Override
     public void onMessage(A message) {
-        answer = message;
+        response = message;
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        A message = answer == null
+        A message = response == null
                 ? null
-                : ReadGuarantees.withoutUnprovenBound(call.spec().request(), answer, trailers);
+                : ReadGuarantees.withoutUnprovenBound(call.spec().request(), response, trailers);
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                && sentTracer.hasAnswerBegun()
+                && sentTracer.hasResponseBegun()
                 && call.spec().kind() != RetryingCall.Kind.WRITE) {
-            failed(AttemptFailure.SLOW_ANSWER, true);
+            failed(AttemptFailure.SLOW_RESPONSE, true);
         } else if (moved && status.getCode() == Status.Code.CANCELLED) {
             failed(Status.DEADLINE_EXCEEDED.withDescription(AttemptFailure.NOT_IN_TIME), sentTracer.isSet());
         } else if (!status.isOk()) {

@@ -206,15 +206,16 @@ public final class EndpointBalancer {
      * there is no other. One with an outdated proof is chosen only if no other is known to answer with a fresh one.
      *
      * @param asked the endpoints that the call has tried
+     * @param request the call's request, from which the probes take their key
      */
-    public EndpointChannel nearest(List<Endpoint> asked) {
+    public EndpointChannel nearest(List<Endpoint> asked, Object request) {
         if (channels.size() == 1) {
             return current();
         }
         // Start probing the endpoints only at the second read: a command that makes a single call should open no
         // further connections.
         if (nearReads.incrementAndGet() > 1) {
-            probe();
+            probe(request);
         }
         long now = System.nanoTime();
         EndpointChannel before = nearest;
@@ -246,10 +247,10 @@ public final class EndpointBalancer {
         return (asked.contains(channel.endpoint()) ? 8 : 0) + avoided + unknown + outdated;
     }
 
-    private void probe() {
+    private void probe(Object request) {
         for (EndpointChannel channel : channels) {
             if (!closed && channel.latency().takeProbe(System.nanoTime())) {
-                LatencyProbe.send(channel);
+                LatencyProbe.send(channel, request);
             }
         }
     }
@@ -259,7 +260,7 @@ public final class EndpointBalancer {
         boolean near = kind == RetryingCall.Kind.NEAR_READ;
         boolean another = failure.retry() != AttemptFailure.Retry.NEVER;
         // An unanswered write is not retried, but further calls should still leave a member that hangs.
-        if (another ? !near : failure.evidence() == AttemptFailure.Evidence.NO_ANSWER) {
+        if (another ? !near : failure.evidence() == AttemptFailure.Evidence.NO_RESPONSE) {
             failOver(channel, failure.text());
         }
         // A member that refuses writes for lack of a leader still answers stale reads, so stale reads keep using it.
@@ -301,17 +302,17 @@ public final class EndpointBalancer {
     }
 
     /**
-     * Records an answer from this endpoint. Calls move away from a standby if an endpoint of the leading site is known.
+     * Records a response from this endpoint. Calls move away from a standby if an endpoint of the leading site is known.
      */
-    void answered(EndpointChannel channel, Object answer) {
-        if (standbys.isUnknown() && !StandbyEndpointTracker.isFromStandby(answer)) {
+    void answered(EndpointChannel channel, Object response) {
+        if (standbys.isUnknown() && !StandbyEndpointTracker.isFromStandby(response)) {
             return;
         }
         int index = channels.indexOf(channel);
         if (index < 0) {
             return;
         }
-        standbys.answered(index, answer);
+        standbys.answered(index, response);
         int used = inUse.get();
         if (standbys.contains(used)) {
             long now = System.nanoTime();
@@ -330,7 +331,7 @@ public final class EndpointBalancer {
                 && !channels.get(used).latency().isAvoided(System.nanoTime());
     }
 
-    /** Whether any answer has shown that one of the endpoints belongs to a standby site. */
+    /** Whether any response has shown that one of the endpoints belongs to a standby site. */
     public boolean knowsStandbys() {
         return !standbys.isUnknown();
     }

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The smoothed round-trip time of an endpoint, measured by reads that the member answers by itself. A faster sample has
- * a weight of 1/2 and a slower sample 1/16, since a slow answer may just be a large one. After a failure, calls avoid
+ * a weight of 1/2 and a slower sample 1/16, since a slow response may just be a large one. After a failure, calls avoid
  * the endpoint for a second, and twice as long after each further consecutive failure. Then a probe measures it before
- * any call goes there. The same answers show whether the member's proof of its staleness is outdated.
+ * any call goes there. The same responses show whether the member's proof of its staleness is outdated.
  *
  * <p>The lock is shared by the calling threads and the event loop.
  */
@@ -33,7 +33,7 @@ final class EndpointLatency {
     private boolean outdated;
     private long provedAtNanos;
 
-    /** @param header null if the answer has none. That of etcd names no read path, and has no proof to judge */
+    /** @param header null if the response has none. That of etcd names no read path, and has no proof to judge */
     synchronized void answered(long nanos, @Nullable ResponseHeader header, long nowNanos) {
         if (header != null && header.getServed() != ReadPath.READ_PATH_UNSET) {
             outdated = !header.hasStalenessMillis() || header.getStalenessMillis() > MAX_PROOF_AGE_MILLIS;

@@ -38,12 +38,12 @@ public final class FailureText {
         }
         return switch (failure.evidence()) {
             case SERVER -> failure.text();
-            case NO_ANSWER -> noAnswer(failure, made.endpoint(), asked);
+            case NO_RESPONSE -> noResponse(failure, made.endpoint(), asked);
             case NO_CONNECTION -> noConnection(failure, made);
         };
     }
 
-    private static String noAnswer(AttemptFailure failure, String endpoint, @Nullable Asked asked) {
+    private static String noResponse(AttemptFailure failure, String endpoint, @Nullable Asked asked) {
         if (failure.text().equals(AttemptFailure.NOT_IN_TIME) && asked != null) {
             return failure.text() + " of " + time(asked.deadline()) + " (" + endpoint + ")";
         }
@@ -97,6 +97,10 @@ public final class FailureText {
         }
         if (TOO_LARGE.stream().anyMatch(reason::startsWith)) {
             return ": the members' --max-request-bytes limits a request, to 1.5 MiB by default";
+        }
+        if (reason.equals("etcdserver: too many operations in txn request")) {
+            return ": the members' --max-txn-ops limits the conditions and each branch of a transaction, to 128 by"
+                    + " default; split the transaction, or raise the limit";
         }
         if (reason.startsWith("Method not found: etcdserverpb.")) {
             return ": this may be a peer port; the endpoints must be client ports, which are 2379 by default";

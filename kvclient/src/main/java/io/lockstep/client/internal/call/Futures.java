@@ -20,7 +20,7 @@ public final class Futures {
 
     /** Makes a cancellation of the dependent future cancel the source too, and returns the dependent future. */
     public static <A> CompletableFuture<A> cancelling(CompletableFuture<?> source, CompletableFuture<A> dependent) {
-        dependent.whenComplete((answer, failure) -> {
+        dependent.whenComplete((response, failure) -> {
             if (dependent.isCancelled()) {
                 source.cancel(false);
             }
@@ -28,19 +28,19 @@ public final class Futures {
         return dependent;
     }
 
-    /** Returns the first call's answer or, if that is empty, the other call's. Failures are not wrapped. */
+    /** Returns the first call's response or, if that is empty, the other call's. Failures are not wrapped. */
     public static <A> CompletableFuture<A> orElse(
             CompletableFuture<Optional<A>> first, Supplier<CompletableFuture<A>> other) {
         CompletableFuture<A> result = cancelling(first, new CompletableFuture<>());
-        first.thenCompose(
-                        answer -> answer.map(CompletableFuture::completedFuture).orElseGet(() -> {
+        first.thenCompose(response -> response.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> {
                             CompletableFuture<A> second = other.get();
                             cancelling(second, result);
                             return second;
                         }))
-                .whenComplete((answer, failure) -> {
+                .whenComplete((response, failure) -> {
                     if (failure == null) {
-                        result.complete(answer);
+                        result.complete(response);
                     } else {
                         result.completeExceptionally(cause(failure));
                     }

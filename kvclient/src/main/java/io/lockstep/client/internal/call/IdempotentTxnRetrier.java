@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs idempotent transactions, and retries each until there is an answer, even after an unknown outcome. */
+/** Runs idempotent transactions, and retries each until there is a response, even after an unknown outcome. */
 public final class IdempotentTxnRetrier {
     /** The codes of transient failures, such as a lost member or leader. */
     private static final Set<Status.Code> TRANSIENT =
@@ -37,11 +37,11 @@ public final class IdempotentTxnRetrier {
     }
 
     private void attempt(Txn txn, BooleanSupplier isNeeded, CompletableFuture<TxnResponse> done) {
-        caller.txn(txn.toRequest()).whenComplete((answer, failure) -> {
+        caller.txn(txn.toRequest()).whenComplete((response, failure) -> {
             mayStillArrive |= failure instanceof UnknownOutcome;
             lastFailure = failure;
-            if (answer != null) {
-                done.complete(answer);
+            if (response != null) {
+                done.complete(response);
             } else if (!isTransient(failure)
                     || !isNeeded.getAsBoolean()
                     || caller.balancer().schedule(EndpointBalancer.PAUSE_NANOS, () -> attempt(txn, isNeeded, done))

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Applies backpressure: limits how many calls are in flight, while the others wait in order. See {@link CallLimits}.
- * The limit adapts like TCP's congestion window: it grows by one for each round of answers, and is halved when a server
+ * The limit adapts like TCP's congestion window: it grows by one for each round of responses, and is halved when a server
  * answers "too many requests".
  *
  * <p>The lock is shared by the calling threads, the event loop and the closing thread. Calls are started and ended
@@ -163,7 +163,7 @@ public final class InFlightLimiter {
         }
     }
 
-    synchronized void onAnswer() {
+    synchronized void onResponse() {
         allowed = Math.min(limits.maxCalls(), allowed + 1 / allowed);
     }
 

@@ -91,7 +91,7 @@ final class LeaderTracker {
                         () -> channel.channel().newCall(MaintenanceGrpc.getStatusMethod(), options),
                         new Metadata(),
                         StatusRequest.getDefaultInstance())
-                .thenAccept(reply -> answered(channel, reply.answer()));
+                .thenAccept(reply -> answered(channel, reply.response()));
     }
 
     private synchronized void answered(EndpointChannel channel, @Nullable StatusResponse status) {

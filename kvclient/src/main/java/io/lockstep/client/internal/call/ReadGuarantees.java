@@ -8,7 +8,7 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.proto.metadata.ResponseMetadata;
 
 /**
- * Checks that an answer has the freshness that was asked for, and that it claims. etcd ignores Lockstep's options. So
+ * Checks that a response has the freshness that was asked for, and that it claims. etcd ignores Lockstep's options. So
  * does its grpc-proxy, which also answers stale reads from a cache, with the header of the read that filled the cache.
  */
 final class ReadGuarantees {
@@ -17,19 +17,19 @@ final class ReadGuarantees {
 
     private ReadGuarantees() {}
 
-    /** Removes the staleness from an answer that may be cached. A member of any release sends this trailer. */
-    @SuppressWarnings("unchecked") // The result has the type of the answer.
-    static <A> A withoutUnprovenBound(Object request, A answer, Metadata trailers) {
+    /** Removes the staleness from a response that may be cached. A member of any release sends this trailer. */
+    @SuppressWarnings("unchecked") // The result has the type of the response.
+    static <A> A withoutUnprovenBound(Object request, A response, Metadata trailers) {
         if (request instanceof RangeRequest range
                 && range.getSerializable()
-                && answer instanceof RangeResponse found
+                && response instanceof RangeResponse found
                 && found.getHeader().getServed() != ReadPath.READ_PATH_UNSET
                 && !trailers.containsKey(SERVED)) {
             ResponseHeader.Builder header =
                     found.getHeader().toBuilder().clearStalenessMillis().setServed(ReadPath.READ_PATH_STALE);
             return (A) found.toBuilder().setHeader(header).build();
         }
-        return answer;
+        return response;
     }
 
     /** Whether a server that ignores Lockstep's options could answer with less than the request demands. */

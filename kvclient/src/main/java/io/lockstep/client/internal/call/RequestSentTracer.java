@@ -18,11 +18,11 @@ final class RequestSentTracer extends ClientStreamTracer.Factory {
     /** The time of the hand-over or, until then, of the attempt's creation. */
     private volatile long atNanos = System.nanoTime();
 
-    private volatile boolean answerBegun;
+    private volatile boolean responseBegun;
 
     private volatile boolean progress;
 
-    /** Whether bytes of the answer have arrived since the previous call of this method. */
+    /** Whether bytes of the response have arrived since the previous call of this method. */
     boolean takeProgress() {
         if (!progress) {
             return false;
@@ -31,9 +31,9 @@ final class RequestSentTracer extends ClientStreamTracer.Factory {
         return true;
     }
 
-    /** Whether a part of the answer's message has arrived. */
-    boolean hasAnswerBegun() {
-        return answerBegun;
+    /** Whether a part of the response's message has arrived. */
+    boolean hasResponseBegun() {
+        return responseBegun;
     }
 
     boolean isSet() {
@@ -56,7 +56,7 @@ final class RequestSentTracer extends ClientStreamTracer.Factory {
 
             @Override
             public void inboundWireSize(long bytes) {
-                answerBegun = true;
+                responseBegun = true;
                 progress = true;
             }
         };

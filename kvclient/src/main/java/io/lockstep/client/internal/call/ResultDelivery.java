@@ -13,25 +13,25 @@ import java.util.function.Function;
  * @param blocking runs work that blocks for a long time, such as a scan
  */
 public record ResultDelivery(Executor results, Executor blocking) {
-    /** See {@link #of(CompletableFuture, Function, Consumer)}, for answers that need no cleaning up. */
+    /** See {@link #of(CompletableFuture, Function, Consumer)}, for responses that need no cleaning up. */
     public <I, A> CompletableFuture<A> of(CompletableFuture<I> inner, Function<I, A> form) {
-        return of(inner, form, answer -> {});
+        return of(inner, form, response -> {});
     }
 
     /**
      * Returns a future for the user. Cancelling it cancels the inner future.
      *
-     * @param form converts the answer; if it throws, the future fails
-     * @param unwanted releases an answer that arrived after the user had cancelled; it must not block
+     * @param form converts the response; if it throws, the future fails
+     * @param unwanted releases a response that arrived after the user had cancelled; it must not block
      */
     public <I, A> CompletableFuture<A> of(CompletableFuture<I> inner, Function<I, A> form, Consumer<I> unwanted) {
         CompletableFuture<A> outer = Futures.cancelling(inner, new CompletableFuture<>());
         inner.whenCompleteAsync(
-                (answer, failure) -> {
+                (response, failure) -> {
                     if (failure != null) {
                         outer.completeExceptionally(Futures.cause(failure));
-                    } else if (!complete(outer, answer, form)) {
-                        unwanted.accept(answer);
+                    } else if (!complete(outer, response, form)) {
+                        unwanted.accept(response);
                     }
                 },
                 results);
@@ -54,9 +54,9 @@ public record ResultDelivery(Executor results, Executor blocking) {
         return outer;
     }
 
-    private static <I, A> boolean complete(CompletableFuture<A> outer, I answer, Function<I, A> form) {
+    private static <I, A> boolean complete(CompletableFuture<A> outer, I response, Function<I, A> form) {
         try {
-            return !outer.isDone() && outer.complete(form.apply(answer));
+            return !outer.isDone() && outer.complete(form.apply(response));
         } catch (RuntimeException | Error ofTheUser) {
             outer.completeExceptionally(ofTheUser);
             return false;

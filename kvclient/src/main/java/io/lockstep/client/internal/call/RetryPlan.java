@@ -146,7 +146,7 @@ final class RetryPlan {
         insists = true;
     }
 
-    /** Counts the attempt whose answer contained this numbered write's error. */
+    /** Counts the attempt whose response contained this numbered write's error. */
     void answered(Endpoint endpoint) {
         attempts++;
         unreachable.remove(endpoint);

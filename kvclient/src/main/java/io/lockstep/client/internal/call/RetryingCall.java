@@ -21,6 +21,7 @@ import io.lockstep.proto.timeline.DetachHeader;
 import io.lockstep.proto.write.WriteResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of the user. It waits for admission by the {@link InFlightLimiter}, then makes one {@link CallAttempt} after another
- * until there is an answer or its {@link RetryPlan} gives up. A numbered write shares the attempts of its
+ * until there is a response or its {@link RetryPlan} gives up. A numbered write shares the attempts of its
  * batch instead: see {@link WriteBatchSender}.
  *
  * <p>The first attempt may start on the caller's thread; everything after that happens on the event loop. Only one
@@ -164,7 +165,7 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
         }
     }
 
-    private void ended(@Nullable A answer, @Nullable Throwable error) {
+    private void ended(@Nullable A response, @Nullable Throwable error) {
         balancer.limiter().leave(this);
         if (result.isCancelled()) {
             cancelAttempt("cancelled by the caller");
@@ -176,19 +177,19 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
             writers.ended(numbered);
         }
         if (endListener != null) {
-            endListener.onCallEnded(report(answer, error), error instanceof ClientException failure ? failure : null);
+            endListener.onCallEnded(report(response, error), error instanceof ClientException failure ? failure : null);
         }
     }
 
-    private CallReport report(@Nullable A answer, @Nullable Throwable error) {
+    private CallReport report(@Nullable A response, @Nullable Throwable error) {
         CallReport.Outcome outcome = error == null
                 ? CallReport.Outcome.ANSWERED
                 : error instanceof UnknownOutcome
                         ? CallReport.Outcome.UNKNOWN
                         : error instanceof DefiniteFailure ? CallReport.Outcome.FAILED : CallReport.Outcome.CANCELLED;
-        Optional<Duration> staleness = answer instanceof RangeResponse range
+        Optional<Duration> staleness = response instanceof RangeResponse range
                 ? Served.of(range).staleness()
-                : answer instanceof TxnResponse txn ? Served.of(txn).staleness() : Optional.empty();
+                : response instanceof TxnResponse txn ? Served.of(txn).staleness() : Optional.empty();
         return new CallReport(
                 spec.method().getFullMethodName(),
                 lastAsked().toString(),
@@ -325,7 +326,7 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
 
     private EndpointChannel chooseChannel() {
         if (spec.kind() == Kind.NEAR_READ) {
-            return balancer.nearest(plan.asked());
+            return balancer.nearest(plan.asked(), Objects.requireNonNull(spec.request()));
         }
         return prefersLeader() ? balancer.forWrite(plan.asked()) : balancer.current(plan.asked());
     }
@@ -340,13 +341,13 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
                         .equals(spec.method().getFullMethodName());
     }
 
-    /** Ends a numbered write with its part of the batch's answer. */
+    /** Ends a numbered write with its part of the batch's response. */
     void answered(WriteResult own, ResponseHeader header) {
-        balancer.limiter().onAnswer();
+        balancer.limiter().onResponse();
         @SuppressWarnings("unchecked") // Each request has one response type.
-        A answer = (A) BatchMessages.response(own, header);
-        if (answer != null) {
-            result.complete(answer);
+        A response = (A) BatchMessages.response(own, header);
+        if (response != null) {
+            result.complete(response);
             return;
         }
         Status error = BatchMessages.error(own);
@@ -360,13 +361,13 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
     }
 
     @Override
-    public void answered(EndpointChannel channel, A answer) {
-        balancer.limiter().onAnswer();
-        balancer.answered(channel, answer);
+    public void answered(EndpointChannel channel, A response) {
+        balancer.limiter().onResponse();
+        balancer.answered(channel, response);
         if (prefersLeader()) {
-            balancer.written(answer);
+            balancer.written(response);
         }
-        result.complete(answer);
+        result.complete(response);
     }
 
     @Override

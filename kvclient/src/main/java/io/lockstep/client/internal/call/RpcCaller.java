@@ -71,12 +71,12 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
         if (!ReadGuarantees.needsCheck(request)) {
             return first;
         }
-        return Futures.cancelling(first, first.thenCompose(answer -> {
-            if (ReadGuarantees.isMet(request, answer.getHeader())) {
-                return CompletableFuture.completedFuture(answer);
+        return Futures.cancelling(first, first.thenCompose(response -> {
+            if (ReadGuarantees.isMet(request, response.getHeader())) {
+                return CompletableFuture.completedFuture(response);
             }
             if (!request.getSerializable()) {
-                throw belowMinimum(answer.getHeader(), request.getMinRevision());
+                throw belowMinimum(response.getHeader(), request.getMinRevision());
             }
             return checked(request.toBuilder().setSerializable(false).build(), send);
         }));
@@ -125,10 +125,10 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
         if (mayWrite(request)) {
             return call(KVGrpc.getTxnMethod(), request, RetryingCall.Kind.WRITE);
         }
-        CompletableFuture<TxnResponse> answer = call(KVGrpc.getTxnMethod(), request, read);
+        CompletableFuture<TxnResponse> response = call(KVGrpc.getTxnMethod(), request, read);
         return request.getMinRevision() <= 0
-                ? answer
-                : Futures.map(answer, found -> {
+                ? response
+                : Futures.map(response, found -> {
                     if (found.getHeader().getRevision() < request.getMinRevision()) {
                         throw belowMinimum(found.getHeader(), request.getMinRevision());
                     }
@@ -190,8 +190,8 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
         if (!call.number(need)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        CompletableFuture<A> answer = call.start();
-        return Futures.cancelling(answer, answer.handle((found, failure) -> {
+        CompletableFuture<A> response = call.start();
+        return Futures.cancelling(response, response.handle((found, failure) -> {
             if (failure != null && !(failure instanceof NumberedWriteRouter.Unmet)) {
                 throw new CompletionException(failure);
             }
@@ -253,6 +253,6 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
 
     /** Returns a future for the user, which completes on the callback executor. */
     public <A> CompletableFuture<A> forUser(CompletableFuture<A> inner) {
-        return callbacks.delivery().of(inner, answer -> answer);
+        return callbacks.delivery().of(inner, response -> response);
     }
 }

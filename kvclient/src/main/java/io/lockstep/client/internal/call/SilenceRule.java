@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when calls leave a silent member. It has no clock and no threads; {@link SilentMemberDetector} is its shell.
  *
- * <p>A late answer alone proves nothing: the cluster may be busy, or the client's own link may be down. So a member
+ * <p>A late response alone proves nothing: the cluster may be busy, or the client's own link may be down. So a member
  * that has been silent for 100 ms while calls wait gets a health check, which needs neither a disk nor a leader. If it
  * does not answer at once, another member gets one too. Calls leave if the first is still silent 200 ms after the other
  * has answered.
@@ -55,7 +55,7 @@ final class SilenceRule<M> {
         ids.forEach(id -> members.put(id, new Member(id, nowNanos)));
     }
 
-    /** Records any sign of life, such as a part of an answer. */
+    /** Records any sign of life, such as a part of a response. */
     void heard(M id, long nowNanos) {
         Member member = member(id);
         member.heardNanos = nowNanos;
@@ -172,7 +172,7 @@ final class SilenceRule<M> {
             }
         }
 
-        /** A late poll counts little, because the client itself was paused, and may not have read the answer yet. */
+        /** A late poll counts little, because the client itself was paused, and may not have read the response yet. */
         boolean usesUpMargin(Member witness, long nowNanos) {
             lagNanos += Math.min(nowNanos - (lagNanos == 0 ? witness.heardNanos : polledNanos), 2 * POLL_NANOS);
             return lagNanos >= marginNanos;

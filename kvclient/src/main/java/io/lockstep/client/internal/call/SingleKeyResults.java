@@ -8,12 +8,12 @@ import io.lockstep.api.mvcc.KeyValue;
 public final class SingleKeyResults {
     private SingleKeyResults() {}
 
-    public static KeyValue key(RangeResponse answer) {
-        return answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
+    public static KeyValue key(RangeResponse response) {
+        return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
     }
 
     /** Returns the key that this operation of the transaction has read. */
-    public static KeyValue key(TxnResponse answer, int step) {
-        return key(answer.getResponses(step).getResponseRange());
+    public static KeyValue key(TxnResponse response, int step) {
+        return key(response.getResponses(step).getResponseRange());
     }
 }

@@ -58,9 +58,9 @@ public final class SiteHistoryLookup {
                                 .setLinearizable(linearizable)
                                 .build())
                 .thenApply(reply -> {
-                    if (reply.answer() != null) {
+                    if (reply.response() != null) {
                         return Optional.of(
-                                SiteHistoryRelation.history(reply.answer().getRecord(), 0));
+                                SiteHistoryRelation.history(reply.response().getRecord(), 0));
                     }
                     AttemptFailure failure = AttemptFailure.of(reply.status(), false, true);
                     balancer.dropsToken(failure.text());

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which endpoints belong to a standby site, as far as their answers have shown. Calls that need the leading site
+ * Tracks which endpoints belong to a standby site, as far as their responses have shown. Calls that need the leading site
  * try the other endpoints first. A client of a single cluster never meets a standby, and then this class has no effect.
  *
  * <p>After a switch from site A to site B, A refuses a write and names B's endpoints, which are tried next. If the
@@ -26,12 +26,12 @@ final class StandbyEndpointTracker {
 
     private final List<EndpointChannel> channels;
     /**
-     * For each endpoint: the sequence number of the answer that showed it to be a standby, or 0 if nothing is known, or
+     * For each endpoint: the sequence number of the response that showed it to be a standby, or 0 if nothing is known, or
      * {@link #LEADS}.
      */
     private final AtomicLongArray shown;
 
-    private final AtomicLong answers = new AtomicLong();
+    private final AtomicLong responses = new AtomicLong();
 
     StandbyEndpointTracker(List<EndpointChannel> channels) {
         this.channels = channels;
@@ -40,7 +40,7 @@ final class StandbyEndpointTracker {
 
     /** Whether no endpoint has ever answered as a standby. */
     boolean isUnknown() {
-        return answers.get() == 0;
+        return responses.get() == 0;
     }
 
     boolean contains(int slot) {
@@ -57,7 +57,7 @@ final class StandbyEndpointTracker {
      * @param text the error text, which may name the endpoints of the leading site
      */
     void refused(int slot, String text) {
-        shown.set(slot, answers.incrementAndGet());
+        shown.set(slot, responses.incrementAndGet());
         Set<String> words = Set.copyOf(
                 List.of(text.replace("http://", "").replace("https://", "").split("[\\s,]+")));
         for (int other = 0; other < channels.size(); other++) {
@@ -67,36 +67,36 @@ final class StandbyEndpointTracker {
         }
     }
 
-    /** Records the role that the header of a successful answer shows. */
-    void answered(int slot, Object answer) {
-        ResponseHeader header = header(answer);
+    /** Records the role that the header of a successful response shows. */
+    void answered(int slot, Object response) {
+        ResponseHeader header = header(response);
         if (header == null) {
             return;
         }
         if (!header.getStandby()) {
             shown.set(slot, LEADS);
         } else if (!contains(slot)) {
-            shown.set(slot, answers.incrementAndGet());
+            shown.set(slot, responses.incrementAndGet());
         }
     }
 
-    static boolean isFromStandby(Object answer) {
-        ResponseHeader header = header(answer);
+    static boolean isFromStandby(Object response) {
+        ResponseHeader header = header(response);
         return header != null && header.getStandby();
     }
 
-    /** Returns the answer's header, or null for types of answers whose header does not show the site's role. */
-    static @Nullable ResponseHeader header(Object answer) {
-        if (answer instanceof BatchResponse batch) {
+    /** Returns the response's header, or null for types of responses whose header does not show the site's role. */
+    static @Nullable ResponseHeader header(Object response) {
+        if (response instanceof BatchResponse batch) {
             return batch.getHeader();
         }
-        return answer instanceof RangeResponse range
+        return response instanceof RangeResponse range
                 ? range.getHeader()
-                : answer instanceof TxnResponse txn
+                : response instanceof TxnResponse txn
                         ? txn.getHeader()
-                        : answer instanceof PutResponse put
+                        : response instanceof PutResponse put
                                 ? put.getHeader()
-                                : answer instanceof DeleteRangeResponse deletion ? deletion.getHeader() : null;
+                                : response instanceof DeleteRangeResponse deletion ? deletion.getHeader() : null;
     }
 
     /**

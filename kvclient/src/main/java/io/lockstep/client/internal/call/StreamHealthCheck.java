@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * ping much faster.
  *
  * <p>So after each second in which no stream has received anything, this class sends a health check, which needs
- * neither a user nor a leader. Any answer counts. Nothing is sent while the endpoint has no streams.
+ * neither a user nor a leader. Any response counts. Nothing is sent while the endpoint has no streams.
  *
  * <p>A standby that has stopped following passes that check, but its streams get no changes. So in a client of several
  * sites, the streams also leave when the calls have moved to another endpoint, which belongs to the leading site.
@@ -71,7 +71,7 @@ public final class StreamHealthCheck {
 
     /**
      * Returns the options for a stream's call. They make every received byte a sign of life, because on a thin link the
-     * answer to a health check may wait behind a large message.
+     * response to a health check may wait behind a large message.
      */
     public CallOptions streamOptions() {
         return CallOptions.DEFAULT.withStreamTracerFactory(new ClientStreamTracer.Factory() {

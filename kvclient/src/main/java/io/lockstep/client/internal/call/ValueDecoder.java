@@ -1,6 +1,7 @@
 package io.lockstep.client.internal.call;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import io.lockstep.client.Codec;
 import io.lockstep.client.KeyValue;
 import java.util.Arrays;
@@ -12,6 +13,15 @@ import java.util.Objects;
  */
 public final class ValueDecoder {
     private ValueDecoder() {}
+
+    /** Decodes a name in a listing, which has no form for bytes. */
+    public static String childName(ByteString name) {
+        if (!name.isValidUtf8()) {
+            throw new IllegalStateException("the name \"" + TextFormat.escapeBytes(name)
+                    + "\" has bytes that are not UTF-8: use list() and keyBytes() for this prefix, or delete that key");
+        }
+        return name.toStringUtf8();
+    }
 
     /** Decodes the key or its value. Other bytes than UTF-8 are refused, since writing the text back would destroy them. */
     public static String text(ByteString key, ByteString bytes) {

@@ -31,7 +31,7 @@ final class WriteBatchSender {
     private boolean pausing;
     private @Nullable BatchAttempt<?, ?> inFlight;
 
-    /** The endpoint at which an attempt has timed out since the last answer. */
+    /** The endpoint at which an attempt has timed out since the last response. */
     private @Nullable Endpoint silent;
 
     /** Fails the writes whose deadlines pass while they are queued, or share an attempt that lasts longer. */
@@ -73,17 +73,17 @@ final class WriteBatchSender {
         }
     }
 
-    void answered(TicketResponse ticket, BatchResponse answer) {
+    void answered(TicketResponse ticket, BatchResponse response) {
         writers.onTicket(ticket);
         List<NumberedWrite> writes;
         synchronized (this) {
             writes = sequence.open();
-            sequence.answered(answer.getResultsCount(), ticket.getTicket(), System.nanoTime());
+            sequence.answered(response.getResultsCount(), ticket.getTicket(), System.nanoTime());
             inFlight = null;
             silent = null;
         }
-        for (int at = 0; at < answer.getResultsCount(); at++) {
-            writes.get(at).call().answered(answer.getResults(at), answer.getHeader());
+        for (int at = 0; at < response.getResultsCount(); at++) {
+            writes.get(at).call().answered(response.getResults(at), response.getHeader());
         }
         if (ticket.getHasStandbys()) {
             sendOtherwise(write -> write.need() == NumberedWriteRouter.Need.OUTCOME);

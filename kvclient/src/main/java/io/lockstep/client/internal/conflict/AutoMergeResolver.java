@@ -38,7 +38,7 @@ public final class AutoMergeResolver<V> {
     private final MergeBackoffSchedule schedule =
             new MergeBackoffSchedule(() -> ThreadLocalRandom.current().nextDouble(0.5, 1.5));
 
-    /** Each task waits for one call in flight and handles its answer. */
+    /** Each task waits for one call in flight and handles its response. */
     private final Deque<Runnable> inFlight = new ArrayDeque<>();
 
     private AutoMergeResolver(

@@ -91,9 +91,9 @@ public record ConflictCalls(RpcCaller caller, KeyspaceBackend backend) {
                 .build();
         // The first attempt of a read gets only half of the timeout, and that half must cover the wait.
         RpcCaller longPoll = caller.withTimeout(caller.timeout().plus(wait.multipliedBy(2)));
-        return Futures.map(longPoll.read(SharesGrpc.getNextConflictsMethod(), request), answer -> {
-            backend.observeRevision(answer.getHeader().getRevision());
-            return new ConflictUpdates(shown(answer.getConflictsList()), answer.getCursor());
+        return Futures.map(longPoll.read(SharesGrpc.getNextConflictsMethod(), request), response -> {
+            backend.observeRevision(response.getHeader().getRevision());
+            return new ConflictUpdates(shown(response.getConflictsList()), response.getCursor());
         });
     }
 
@@ -110,9 +110,9 @@ public record ConflictCalls(RpcCaller caller, KeyspaceBackend backend) {
         for (Conflict.Version version : conflict.versions()) {
             request.addReplacesBuilder().setOrigin(version.origin()).setNumber(version.number());
         }
-        return Futures.map(ResolveRequestSender.send(caller, request.build()), answer -> {
-            backend.observeRevision(answer.getHeader().getRevision());
-            return answer.getSucceeded();
+        return Futures.map(ResolveRequestSender.send(caller, request.build()), response -> {
+            backend.observeRevision(response.getHeader().getRevision());
+            return response.getSucceeded();
         });
     }
 

@@ -31,7 +31,7 @@ public final class ChunkedRangeScan {
     private final RpcCaller caller;
     private final Consumer<RangeResponse> consumer;
 
-    /** The header, count and {@code more} of the whole answer. */
+    /** The header, count and {@code more} of the whole response. */
     private final RangeResponse whole;
 
     /** The request's limit, or {@link Long#MAX_VALUE}. */
@@ -98,7 +98,7 @@ public final class ChunkedRangeScan {
     }
 
     /**
-     * Pins the request to the revision of the first answer, so that every member returns the same keys. A Lockstep
+     * Pins the request to the revision of the first response, so that every member returns the same keys. A Lockstep
      * member can wait for that revision by itself; an etcd member needs a linearizable read to be sure to have it.
      */
     private static RangeRequest.Builder atRevisionOf(RangeResponse first, RangeRequest request) {
@@ -135,7 +135,7 @@ public final class ChunkedRangeScan {
         long before = delivered;
         EndpointBalancer balancer = caller.balancer();
         try (RangeChunkStream chunks = new RangeChunkStream(balancer, caller.timeout())) {
-            chunks.start(near ? balancer.nearest(List.of()) : balancer.current(), rest);
+            chunks.start(near ? balancer.nearest(List.of(), rest) : balancer.current(), rest);
             for (RangeResponse chunk = chunks.next(); chunk != null; chunk = chunks.next()) {
                 deliver(chunk, chunk.hasHeader());
             }

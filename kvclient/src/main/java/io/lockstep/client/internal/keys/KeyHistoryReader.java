@@ -109,20 +109,20 @@ public final class KeyHistoryReader {
             long heardNanos = System.nanoTime();
             while (System.nanoTime() - heardNanos < maxSilence.toNanos()) {
                 wanted.run();
-                WatchResponse answer =
+                WatchResponse response =
                         responses.poll(Duration.ofMillis(ASK_EVERY_MILLIS)).orElse(null);
-                if (answer == null) {
+                if (response == null) {
                     watch.askProgress();
-                } else if (answer.getCanceled() && answer.getCompactRevision() == 0) {
+                } else if (response.getCanceled() && response.getCompactRevision() == 0) {
                     throw caller.refusal(
                             Status.Code.FAILED_PRECONDITION,
-                            "the changes can't be watched: " + answer.getCancelReason());
-                } else if (answer.getCancelReason().equals(REVISION_TOO_LARGE)) {
-                    requireUnwanted(answer.getCompactRevision() - 1);
+                            "the changes can't be watched: " + response.getCancelReason());
+                } else if (response.getCancelReason().equals(REVISION_TOO_LARGE)) {
+                    requireUnwanted(response.getCompactRevision() - 1);
                     return 0;
-                } else if (answer.getCompactRevision() > 0 || isEnd(answer)) {
-                    return answer.getCompactRevision();
-                } else if (answer.getEventsCount() > 0) {
+                } else if (response.getCompactRevision() > 0 || isEnd(response)) {
+                    return response.getCompactRevision();
+                } else if (response.getEventsCount() > 0) {
                     heardNanos = System.nanoTime();
                 }
             }
@@ -145,9 +145,9 @@ public final class KeyHistoryReader {
     }
 
     /** Passes the response's changes to the reader, and returns whether the history is complete. */
-    private boolean isEnd(WatchResponse answer) {
+    private boolean isEnd(WatchResponse response) {
         long revision = 0;
-        for (Event change : answer.getEventsList()) {
+        for (Event change : response.getEventsList()) {
             revision = change.getKv().getModRevision();
             if (revision > newest) {
                 return true;
@@ -158,7 +158,10 @@ public final class KeyHistoryReader {
             }
         }
         return revision == newest
-                || (last == 0 && !exists && revision == 0 && answer.getHeader().getRevision() >= newest);
+                || (last == 0
+                        && !exists
+                        && revision == 0
+                        && response.getHeader().getRevision() >= newest);
     }
 
     private void pass(Event change) {

@@ -104,7 +104,7 @@ final class LocalReplicaState {
     }
 
     /**
-     * Records the answer to a linearizable read.
+     * Records the response to a linearizable read.
      *
      * @param revisionThen the copy's revision when the read was sent
      * @return false if the copy must be reloaded, because the cluster was replaced or has lost changes, as after a

@@ -37,7 +37,7 @@ public final class LocalReplicaUpdater implements AutoCloseable {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The copy stops following changes while this many bytes wait for its listeners. One answer or one load may exceed
+     * The copy stops following changes while this many bytes wait for its listeners. One response or one load may exceed
      * the limit.
      */
     private static final long MAX_QUEUED_BYTES = 4 << 20;
@@ -102,6 +102,10 @@ public final class LocalReplicaUpdater implements AutoCloseable {
         KeyValue now = change.keyValue();
         int before = change.previous().map(old -> old.valueBytes().size()).orElse(0);
         return EVENT_OVERHEAD_BYTES + now.keyBytes().size() + now.valueBytes().size() + before;
+    }
+
+    public String prefix() {
+        return prefix;
     }
 
     public Optional<KeyValue> find(String key) {
@@ -187,9 +191,9 @@ public final class LocalReplicaUpdater implements AutoCloseable {
                 .build();
         backend.range(request)
                 .whenCompleteAsync(
-                        (answer, why) -> {
+                        (response, why) -> {
                             if (why == null) {
-                                loaded(answer, askedNanos);
+                                loaded(response, askedNanos);
                             } else if (!ready.completeExceptionally(why)) {
                                 TlsProblem.warnOf(why);
                                 failed(why);
@@ -211,8 +215,8 @@ public final class LocalReplicaUpdater implements AutoCloseable {
         return closed;
     }
 
-    private void loaded(RangeResponse answer, long askedNanos) {
-        ResponseHeader header = answer.getHeader();
+    private void loaded(RangeResponse response, long askedNanos) {
+        ResponseHeader header = response.getHeader();
         Feed next = new Feed();
         listeners.awaitSpace();
         synchronized (this) {
@@ -220,7 +224,7 @@ public final class LocalReplicaUpdater implements AutoCloseable {
                 ready.completeExceptionally(caller.refusal(Status.Code.CANCELLED, "the client was closed"));
                 return;
             }
-            state.load(Found.of(answer), header.getClusterId(), askedNanos).forEach(listeners::publish);
+            state.load(Found.of(response), header.getClusterId(), askedNanos).forEach(listeners::publish);
             feed = next;
             failure = null;
             notifyAll();
@@ -269,14 +273,14 @@ public final class LocalReplicaUpdater implements AutoCloseable {
             return;
         }
         long askedNanos = System.nanoTime();
-        backend.range(sample.orElseGet(this::firstKeyRequest)).whenComplete((answer, why) -> {
+        backend.range(sample.orElseGet(this::firstKeyRequest)).whenComplete((response, why) -> {
             if (why != null) {
                 failed(why);
-            } else if (sample.isEmpty() && LocalReplicaState.contradictsEmptyCopy(Found.of(answer), revision)) {
+            } else if (sample.isEmpty() && LocalReplicaState.contradictsEmptyCopy(Found.of(response), revision)) {
                 reload(asked);
             } else {
-                sample.ifPresent(request -> sampled(asked, request, answer));
-                compare(asked, answer.getHeader(), revision, askedNanos);
+                sample.ifPresent(request -> sampled(asked, request, response));
+                compare(asked, response.getHeader(), revision, askedNanos);
             }
             proveLater();
         });
@@ -291,9 +295,9 @@ public final class LocalReplicaUpdater implements AutoCloseable {
                 .build();
     }
 
-    private synchronized void sampled(Feed asked, RangeRequest request, RangeResponse answer) {
+    private synchronized void sampled(Feed asked, RangeRequest request, RangeResponse response) {
         if (asked == feed) {
-            state.sampled(request, Found.of(answer));
+            state.sampled(request, Found.of(response));
         }
     }
 
@@ -319,7 +323,7 @@ public final class LocalReplicaUpdater implements AutoCloseable {
         }
     }
 
-    /** The listener of one watch. Its answers are ignored once another watch has replaced it. */
+    /** The listener of one watch. Its responses are ignored once another watch has replaced it. */
     private final class Feed implements WatchListener {
         /** Written once the watch is started, read by the event loop and by the thread that closes it. */
         private volatile @Nullable ResumableWatch watch;
@@ -358,14 +362,14 @@ public final class LocalReplicaUpdater implements AutoCloseable {
         }
 
         @Override
-        public void onAnswer(WatchResponse answer) {
+        public void onAnswer(WatchResponse response) {
             listeners.awaitSpace();
             synchronized (LocalReplicaUpdater.this) {
                 if (!isCurrent(this)) {
                     return;
                 }
-                long upTo = answer.getHeader().getRevision();
-                for (Event event : answer.getEventsList()) {
+                long upTo = response.getHeader().getRevision();
+                for (Event event : response.getEventsList()) {
                     WatchEvent change = WatchEvent.of(event);
                     if (!IdempotencyKeyPrefixes.isIdempotencyKey(
                             change.keyValue().keyBytes())) {
@@ -379,7 +383,7 @@ public final class LocalReplicaUpdater implements AutoCloseable {
         }
 
         @Override
-        public void onCompacted(WatchResponse answer) {
+        public void onCompacted(WatchResponse response) {
             if (retire(this)) {
                 loadLater();
             }

@@ -37,8 +37,8 @@ public final class PageSize {
 
     /** Returns whether the read should be repeated with a smaller page, because the link was too thin for this one. */
     public boolean shrinkIfSlow(ClientException failed) {
-        // The rest of an abandoned page may still block the link, so that the next answer does not even begin.
-        wasSlow = AttemptFailure.isSlowAnswer(failed) || (wasSlow && failed.code() == Status.Code.DEADLINE_EXCEEDED);
+        // The rest of an abandoned page may still block the link, so that the next response does not even begin.
+        wasSlow = AttemptFailure.isSlowResponse(failed) || (wasSlow && failed.code() == Status.Code.DEADLINE_EXCEEDED);
         if (wasSlow) {
             bytes = Math.max(MIN_BYTES, bytes / 4);
         }

@@ -63,13 +63,13 @@ public final class PrefixedKeyspaceBackend implements KeyspaceBackend {
     public ResumableWatch watch(WatchCreateRequest request, WatchListener listener) {
         return inner.watch(own.addTo(request), new WatchListener() {
             @Override
-            public void onAnswer(WatchResponse answer) {
-                listener.onAnswer(own.removeFrom(answer));
+            public void onAnswer(WatchResponse response) {
+                listener.onAnswer(own.removeFrom(response));
             }
 
             @Override
-            public void onCompacted(WatchResponse answer) {
-                listener.onCompacted(answer);
+            public void onCompacted(WatchResponse response) {
+                listener.onCompacted(response);
             }
 
             @Override

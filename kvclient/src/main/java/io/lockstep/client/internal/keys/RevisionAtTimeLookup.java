@@ -26,16 +26,16 @@ public final class RevisionAtTimeLookup {
     /** Completes with a response that has a revision or candidates. Fails if the history does not reach back so far. */
     public static CompletableFuture<RevisionAtResponse> send(RpcCaller caller, RevisionAtRequest request) {
         boolean isNear = request.getSerializable() || request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
-        return Futures.map(caller.read(HistoryGrpc.getRevisionAtMethod(), request, isNear), answer -> {
-            if (answer.getRevision() == 0 && answer.getCandidatesCount() == 0) {
+        return Futures.map(caller.read(HistoryGrpc.getRevisionAtMethod(), request, isNear), response -> {
+            if (response.getRevision() == 0 && response.getCandidatesCount() == 0) {
                 throw caller.refusal(
                         Status.Code.OUT_OF_RANGE,
                         "the history does not reach back to " + TimestampFormat.of(request.getTimeMillis())
-                                + (answer.getNextMillis() == 0
+                                + (response.getNextMillis() == 0
                                         ? ": it has no change with a known time"
-                                        : ": its first known time is " + TimestampFormat.of(answer.getNextMillis())));
+                                        : ": its first known time is " + TimestampFormat.of(response.getNextMillis())));
             }
-            return answer;
+            return response;
         });
     }
 }

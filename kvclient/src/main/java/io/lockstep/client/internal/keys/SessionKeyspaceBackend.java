@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Records the revision of each answer, and makes later reads wait for it. See {@link Session} for the guarantees. */
+/** Records the revision of each response, and makes later reads wait for it. See {@link Session} for the guarantees. */
 public final class SessionKeyspaceBackend implements KeyspaceBackend {
     private final RpcCaller caller;
     private final KeyspaceBackend inner;
@@ -59,8 +59,9 @@ public final class SessionKeyspaceBackend implements KeyspaceBackend {
     @Override
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
         Token now = token();
-        CompletableFuture<RangeResponse> answer = range(request, now);
-        return Futures.cancelling(answer, answer.exceptionallyCompose(failure -> afterRestore(request, now, failure)));
+        CompletableFuture<RangeResponse> response = range(request, now);
+        return Futures.cancelling(
+                response, response.exceptionallyCompose(failure -> afterRestore(request, now, failure)));
     }
 
     @Override
@@ -143,9 +144,9 @@ public final class SessionKeyspaceBackend implements KeyspaceBackend {
     }
 
     private <A> CompletableFuture<A> noted(CompletableFuture<A> call, Function<A, ResponseHeader> header) {
-        return Futures.map(call, answer -> {
-            note(header.apply(answer));
-            return answer;
+        return Futures.map(call, response -> {
+            note(header.apply(response));
+            return response;
         });
     }
 

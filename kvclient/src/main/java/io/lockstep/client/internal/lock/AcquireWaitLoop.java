@@ -9,7 +9,6 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.client.Busy;
 import io.lockstep.client.Compare;
-import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.AttemptFailure;
 import io.lockstep.client.internal.call.DurationClamp;
@@ -30,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Waits for an {@link AcquireRule}: reads the queue, waits until a blocking key changes, and reads again. Each request is
  * idempotent, so it is retried when a member or a leader is lost.
  *
- * <p>The timeout ends only the waiting for other participants. If a read is in flight at the timeout, its answer still
+ * <p>The timeout ends only the waiting for other participants. If a read is in flight at the timeout, its response still
  * counts; otherwise one last read is made. So a free lock is acquired even with a timeout of zero, and {@link Busy} is
- * always based on an answer from the cluster. If that answer takes longer than the client's timeout, the wait ends with
+ * always based on a response from the cluster. If that response takes longer than the client's timeout, the wait ends with
  * another failure.
  *
  * @param <R> the caller's result when its turn comes
@@ -125,25 +124,25 @@ public final class AcquireWaitLoop<R> {
         if (operation.isDone()) {
             return;
         }
-        Txn question = Txn.when(conditions).then(rule.queueReads(created).toArray(Op[]::new));
-        steps.run(question, this::isWanted).whenComplete((answer, failure) -> {
-            if (answer == null) {
+        Txn question = Txn.when(conditions).then(rule.queueReads(created));
+        steps.run(question, this::isWanted).whenComplete((response, failure) -> {
+            if (response == null) {
                 fail(failure);
-            } else if (!answer.getSucceeded()) {
+            } else if (!response.getSucceeded()) {
                 end(GONE);
             } else {
-                judge(answer, answer.getResponsesList(), created, conditions);
+                judge(response, response.getResponsesList(), created, conditions);
             }
         });
     }
 
     /**
-     * @param reads the part of the answer that holds the results of {@link AcquireRule#queueReads}
+     * @param reads the part of the response that holds the results of {@link AcquireRule#queueReads}
      */
-    void judge(TxnResponse answer, List<ResponseOp> reads, long created, Compare... conditions) {
+    void judge(TxnResponse response, List<ResponseOp> reads, long created, Compare... conditions) {
         List<RangeResponse> found =
                 reads.stream().map(ResponseOp::getResponseRange).toList();
-        judge(new AcquireRule.QueueState(answer.getHeader().getRevision(), found), created, conditions);
+        judge(new AcquireRule.QueueState(response.getHeader().getRevision(), found), created, conditions);
     }
 
     private void judge(AcquireRule.QueueState queueState, long created, Compare... conditions) {

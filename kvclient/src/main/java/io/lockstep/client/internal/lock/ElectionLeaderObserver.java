@@ -97,7 +97,7 @@ public final class ElectionLeaderObserver {
     /** Notifies the listener until the returned task is run, the client is closed, or the cluster refuses a request. */
     public Runnable follow(Consumer<Optional<io.lockstep.client.KeyValue>> listener, Consumer<ClientException> ended) {
         Following following = new Following(listener, ended);
-        following.look();
+        following.readLeader();
         return following::close;
     }
 
@@ -120,7 +120,7 @@ public final class ElectionLeaderObserver {
             operation.result().complete(null);
         }
 
-        void look() {
+        void readLeader() {
             if (operation.isDone()) {
                 return;
             }
@@ -130,7 +130,7 @@ public final class ElectionLeaderObserver {
                 } else if (Futures.cause(failure) instanceof ClientException known && isRefusal(known)) {
                     end(known);
                 } else {
-                    caller.balancer().restart(this::look);
+                    caller.balancer().restart(this::readLeader);
                 }
             });
         }
@@ -171,7 +171,7 @@ public final class ElectionLeaderObserver {
             changeWait.until(
                     request,
                     event -> seen.oldest() != null || isCaller(event.getKv()),
-                    this::look,
+                    this::readLeader,
                     reason -> end(caller.refusal(Status.Code.FAILED_PRECONDITION, reason)));
         }
     }

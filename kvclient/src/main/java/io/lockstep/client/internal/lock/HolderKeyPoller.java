@@ -62,12 +62,12 @@ final class HolderKeyPoller {
 
     private void check(List<LockQueueEntry> all, int from) {
         List<LockQueueEntry> some = all.subList(from, Math.min(all.size(), from + KEYS_PER_READ));
-        Op[] reads = some.stream().map(holder -> Op.get(holder.key())).toArray(Op[]::new);
-        caller.txn(Txn.of(reads).toRequest()).whenComplete((answer, failure) -> {
-            if (answer != null) {
-                judge(some, answer);
+        List<Op> reads = some.stream().map(holder -> Op.get(holder.key())).toList();
+        caller.txn(Txn.of(reads).toRequest()).whenComplete((response, failure) -> {
+            if (response != null) {
+                judge(some, response);
             }
-            if (answer != null && from + some.size() < all.size()) {
+            if (response != null && from + some.size() < all.size()) {
                 check(all, from + some.size());
             } else {
                 checkLater();
@@ -75,9 +75,9 @@ final class HolderKeyPoller {
         });
     }
 
-    private void judge(List<LockQueueEntry> some, TxnResponse answer) {
+    private void judge(List<LockQueueEntry> some, TxnResponse response) {
         for (int i = 0; i < some.size(); i++) {
-            RangeResponse found = answer.getResponses(i).getResponseRange();
+            RangeResponse found = response.getResponses(i).getResponseRange();
             if (found.getKvsCount() == 0
                     || found.getKvs(0).getLease() != lease.id()
                     || found.getKvs(0).getCreateRevision() != some.get(i).created()) {

@@ -156,7 +156,7 @@ public final class KeptAliveLease {
     }
 
     /**
-     * Whether the lease may continue after this answer. It may not if the answer shows a restore or a promotion; see
+     * Whether the lease may continue after this response. It may not if the response shows a restore or a promotion; see
      * {@link LastSeenClusterRevision}.
      */
     boolean continuesAt(ResponseHeader header) {

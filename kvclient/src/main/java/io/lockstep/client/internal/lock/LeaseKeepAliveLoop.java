@@ -206,16 +206,18 @@ public final class LeaseKeepAliveLoop {
         moveOn(which, why, System.nanoTime() + EndpointBalancer.PAUSE_NANOS);
     }
 
-    private void answered(Stream by, LeaseKeepAliveResponse answer) {
+    private void answered(Stream by, LeaseKeepAliveResponse response) {
         KeptAliveLease lease;
         synchronized (this) {
-            lease = leases.get(answer.getID());
+            lease = leases.get(response.getID());
             if (lease == null || by != stream || lease.askedNanos == 0) {
                 return;
             }
-            // A late answer must not revive an overdue lease, since others may have taken over its locks.
-            if (answer.getTTL() > 0 && !lease.isOverdue(System.nanoTime()) && lease.continuesAt(answer.getHeader())) {
-                lease.renewed(lease.askedNanos, answer.getHeader());
+            // A late response must not revive an overdue lease, since others may have taken over its locks.
+            if (response.getTTL() > 0
+                    && !lease.isOverdue(System.nanoTime())
+                    && lease.continuesAt(response.getHeader())) {
+                lease.renewed(lease.askedNanos, response.getHeader());
                 lease.askedNanos = 0;
                 return;
             }
@@ -243,8 +245,8 @@ public final class LeaseKeepAliveLoop {
         }
 
         @Override
-        public void onMessage(LeaseKeepAliveResponse answer) {
-            answered(this, answer);
+        public void onMessage(LeaseKeepAliveResponse response) {
+            answered(this, response);
         }
 
         @Override

@@ -240,13 +240,13 @@ public final class LockQueueEntry {
         arrival.add(Op.put(key(), own.value(), PutOptions.DEFAULT.lease(lease.id())));
         arrival.add(Op.get(key()));
         arrival.addAll(rule.queueReads(0));
-        Txn enqueue = Txn.when(own.isFree()).then(arrival.toArray(Op[]::new)).otherwise(Op.get(key()));
-        steps.run(enqueue, wait::isWanted).whenComplete((answer, failure) -> {
-            if (answer == null) {
+        Txn enqueue = Txn.when(own.isFree()).then(arrival).otherwise(Op.get(key()));
+        steps.run(enqueue, wait::isWanted).whenComplete((response, failure) -> {
+            if (response == null) {
                 queued.complete(null);
                 refused(failure);
             } else {
-                queued(answer);
+                queued(response);
             }
         });
     }
@@ -262,21 +262,21 @@ public final class LockQueueEntry {
         }
     }
 
-    private void queued(TxnResponse answer) {
-        List<ResponseOp> reads = answer.getResponsesList();
+    private void queued(TxnResponse response) {
+        List<ResponseOp> reads = response.getResponsesList();
         List<KeyValue> found =
-                reads.get(answer.getSucceeded() ? 1 : 0).getResponseRange().getKvsList();
+                reads.get(response.getSucceeded() ? 1 : 0).getResponseRange().getKvsList();
         if (!found.isEmpty()) {
             created = found.get(0).getCreateRevision();
         }
         queued.complete(null);
-        if (!lease.continuesAt(answer.getHeader())) {
+        if (!lease.continuesAt(response.getHeader())) {
             // Give up the lease. A restore may have brought this old key back, and it would be ahead of the current
             // holder.
             lease.expire();
             lease.lose();
-        } else if (answer.getSucceeded()) {
-            wait.judge(answer, reads.subList(2, reads.size()), created, counts(created));
+        } else if (response.getSucceeded()) {
+            wait.judge(response, reads.subList(2, reads.size()), created, counts(created));
         } else if (found.isEmpty()) {
             wait.end(AcquireWaitLoop.GONE);
         } else if (found.get(0).getValue().equals(own.value()) && found.get(0).getLease() == lease.id()) {
@@ -289,8 +289,8 @@ public final class LockQueueEntry {
     /** Updates the value of the queue key, which already existed under the same lease with another value. */
     private void rename() {
         Txn rename = Txn.when(isMine()).then(Op.put(key(), own.value(), PutOptions.DEFAULT.lease(lease.id())));
-        steps.run(rename, wait::isWanted).whenComplete((answer, failure) -> {
-            if (answer == null) {
+        steps.run(rename, wait::isWanted).whenComplete((response, failure) -> {
+            if (response == null) {
                 wait.fail(failure);
             } else {
                 wait.readQueue(created, counts(created));
@@ -302,7 +302,7 @@ public final class LockQueueEntry {
     private void announce(AcquireRule.QueueState queueState) {
         List<Op> announcement = rule.opsOnAcquire(key());
         if (queueState.revision() > created && !announcement.isEmpty()) {
-            steps.run(Txn.when(held()).then(announcement.toArray(Op[]::new)), lease::isAlive);
+            steps.run(Txn.when(held()).then(announcement), lease::isAlive);
         }
     }
 
@@ -345,14 +345,14 @@ public final class LockQueueEntry {
         if (mayComeBack && own.tombstone() != null) {
             farewell.add(Op.put(own.tombstone(), ByteString.EMPTY, PutOptions.DEFAULT.lease(lease.id())));
         }
-        Txn delete = Txn.when(isMine()).then(farewell.toArray(Op[]::new)).otherwise(Op.get(key()));
+        Txn delete = Txn.when(isMine()).then(farewell).otherwise(Op.get(key()));
         return steps.run(delete, lease::isAlive)
-                .handle((answer, failure) -> answer)
-                .thenCompose(answer -> {
-                    if (answer != null
-                            && !answer.getSucceeded()
-                            && answer.getResponses(0).getResponseRange().getKvsCount() > 0) {
-                        long found = SingleKeyResults.key(answer, 0).getCreateRevision();
+                .handle((response, failure) -> response)
+                .thenCompose(response -> {
+                    if (response != null
+                            && !response.getSucceeded()
+                            && response.getResponses(0).getResponseRange().getKvsCount() > 0) {
+                        long found = SingleKeyResults.key(response, 0).getCreateRevision();
                         if (ownsNewerKey || found < created) {
                             created = found;
                             return delete(ownsNewerKey);
@@ -360,7 +360,7 @@ public final class LockQueueEntry {
                     }
                     boolean inDoubt = steps.mayStillArrive(); // an earlier attempt may have deleted the key
                     mayComeBack |= inDoubt;
-                    if (answer != null && !answer.getSucceeded() && !inDoubt) {
+                    if (response != null && !response.getSucceeded() && !inDoubt) {
                         deleted = true;
                     }
                     sweepLater();

@@ -59,14 +59,14 @@ final class WaiterScan {
     }
 
     private void readFrom(ByteString key) {
-        caller.range(page.toBuilder().setKey(key).build()).whenComplete((answer, failure) -> {
-            if (answer == null) {
+        caller.range(page.toBuilder().setKey(key).build()).whenComplete((response, failure) -> {
+            if (response == null) {
                 result.completeExceptionally(Futures.cause(failure));
                 return;
             }
-            answer.getKvsList().stream().filter(isCaller).forEach(found::add);
-            if (answer.getMore()) {
-                readFrom(answer.getKvs(answer.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[1])));
+            response.getKvsList().stream().filter(isCaller).forEach(found::add);
+            if (response.getMore()) {
+                readFrom(response.getKvs(response.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[1])));
             } else {
                 result.complete(found);
             }

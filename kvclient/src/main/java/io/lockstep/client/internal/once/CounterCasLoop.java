@@ -52,11 +52,11 @@ final class CounterCasLoop {
 
     private void read() {
         attemptedNanos = System.nanoTime();
-        caller.range(GetOptions.DEFAULT.toRequest(location.key())).whenComplete((answer, failure) -> {
-            if (answer == null) {
+        caller.range(GetOptions.DEFAULT.toRequest(location.key())).whenComplete((response, failure) -> {
+            if (response == null) {
                 fail(failure);
             } else {
-                calculate(SingleKeyResults.key(answer), answer.getHeader().getRevision());
+                calculate(SingleKeyResults.key(response), response.getHeader().getRevision());
             }
         });
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs a user's transaction exactly once. The transaction is nested in an {@link ExactlyOnceTxn}, and each of its branches
- * writes a different value into the {@link IdempotencyKey}. So if the answer is lost, that key still shows which branch has run
+ * writes a different value into the {@link IdempotencyKey}. So if the response is lost, that key still shows which branch has run
  * and at which revision, and the {@link RepeatableTxnReads} are repeated as of that revision.
  */
 public final class ExactlyOnceCommit {
@@ -50,9 +50,9 @@ public final class ExactlyOnceCommit {
         ExactlyOnceCommit exactlyOnceCommit = new ExactlyOnceCommit(once.caller(), txn, request);
         CompletableFuture<TxnResult> result = once.runFor(firstWritten(request), exactlyOnceCommit::form)
                 .thenCompose(exactlyOnceCommit::answer)
-                .thenApply(answer -> {
-                    backend.observeRevision(answer.getHeader().getRevision());
-                    return TxnResult.of(backend.prefix().removeFrom(answer));
+                .thenApply(response -> {
+                    backend.observeRevision(response.getHeader().getRevision());
+                    return TxnResult.of(backend.prefix().removeFrom(response));
                 });
         ExactlyOnceTxn.endWithClient(once.caller(), result);
         return result;
@@ -77,7 +77,7 @@ public final class ExactlyOnceCommit {
 
     /** Returns the response of the user's transaction, and reconstructs it if it was lost. */
     private CompletableFuture<TxnResponse> answer(TxnOutcome outcome) {
-        ResponseHeader header = outcome.answer().getHeader().toBuilder()
+        ResponseHeader header = outcome.response().getHeader().toBuilder()
                 .setRevision(outcome.revision())
                 .build();
         boolean held = outcome.note().equals(THEN);
@@ -87,9 +87,9 @@ public final class ExactlyOnceCommit {
     }
 
     private CompletableFuture<TxnResponse> steps(TxnOutcome outcome, RepeatableTxnReads reads) {
-        if (outcome.answer().getSucceeded()) {
+        if (outcome.response().getSucceeded()) {
             return CompletableFuture.completedFuture(
-                    outcome.answer().getResponses(0).getResponseTxn());
+                    outcome.response().getResponses(0).getResponseTxn());
         }
         if (reads.isEmpty()) {
             return CompletableFuture.completedFuture(TxnResponse.getDefaultInstance());

@@ -18,15 +18,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Runs a transaction at most once, although it is resent until there is an answer, and learns whether it has happened.
+ * Runs a transaction at most once, although it is resent until there is a response, and learns whether it has happened.
  *
- * <p><b>Problem.</b> If the answer to a write is lost, the client can't tell whether the write happened. A copy of the
+ * <p><b>Problem.</b> If the response to a write is lost, the client can't tell whether the write happened. A copy of the
  * request may even arrive later.
  *
  * <p><b>Rule.</b> Each transaction is conditional on the revision of an {@link IdempotencyKey}, and changes that key. The client
  * uses such a key for one transaction at a time, and reuses it only once it knows that transaction's outcome.
  *
- * <p><b>Why it is safe.</b> Revisions never repeat, so only one of all copies can find the key unchanged. Each answer
+ * <p><b>Why it is safe.</b> Revisions never repeat, so only one of all copies can find the key unchanged. Each response
  * includes the key. If it has changed, the transaction has happened, since nobody else writes it. If it has not, the
  * transaction's conditions did not hold. A copy that is still in flight could find them true later, so the client then
  * changes the key itself, which stops all copies.
@@ -113,16 +113,16 @@ public final class ExactlyOnceTxn {
 
         private void send() {
             Txn txn = form.apply(idempotencyKey).then(idempotencyKey.read()).otherwise(idempotencyKey.read());
-            steps.run(txn, this::isWanted).whenComplete((answer, failure) -> {
-                if (answer == null) {
+            steps.run(txn, this::isWanted).whenComplete((response, failure) -> {
+                if (response == null) {
                     rejected(failure);
-                } else if (shown(answer).getModRevision()
+                } else if (shown(response).getModRevision()
                         != idempotencyKey.seen().getModRevision()) {
-                    changed(answer);
+                    changed(response);
                 } else if (isInDoubt()) {
-                    stopCopies(() -> outcome.complete(TxnOutcome.nothing(answer)));
+                    stopCopies(() -> outcome.complete(TxnOutcome.nothing(response)));
                 } else {
-                    end(TxnOutcome.nothing(answer));
+                    end(TxnOutcome.nothing(response));
                 }
             });
         }
@@ -157,25 +157,25 @@ public final class ExactlyOnceTxn {
                     .then(idempotencyKey.change(STOPPED))
                     .then(idempotencyKey.read())
                     .otherwise(idempotencyKey.read());
-            steps.run(stop, this::isWanted).whenComplete((answer, failure) -> {
-                if (answer == null) {
+            steps.run(stop, this::isWanted).whenComplete((response, failure) -> {
+                if (response == null) {
                     failed(failure);
-                } else if (shown(answer).getValue().equals(STOPPED)) {
+                } else if (shown(response).getValue().equals(STOPPED)) {
                     stopped.run();
                 } else {
-                    changed(answer);
+                    changed(response);
                 }
             });
         }
 
-        private void changed(TxnResponse answer) {
-            KeyValue shown = shown(answer);
-            boolean mayBeOurs = answer.getSucceeded() || isInDoubt();
+        private void changed(TxnResponse response) {
+            KeyValue shown = shown(response);
+            boolean mayBeOurs = response.getSucceeded() || isInDoubt();
             if (!mayBeOurs || shown.getModRevision() <= idempotencyKey.seen().getModRevision()) {
                 failed(caller.refusal(Status.Code.NOT_FOUND, NO_LEASE));
             } else {
                 idempotencyKey.observe(shown);
-                end(new TxnOutcome(shown.getValue(), shown.getModRevision(), answer));
+                end(new TxnOutcome(shown.getValue(), shown.getModRevision(), response));
             }
         }
 
@@ -205,8 +205,8 @@ public final class ExactlyOnceTxn {
         return failure instanceof DefiniteFailure && NO_LEASE.equals(failure.getMessage());
     }
 
-    private static KeyValue shown(TxnResponse answer) {
-        return SingleKeyResults.key(answer, answer.getResponsesCount() - 1);
+    private static KeyValue shown(TxnResponse response) {
+        return SingleKeyResults.key(response, response.getResponsesCount() - 1);
     }
 
     /**

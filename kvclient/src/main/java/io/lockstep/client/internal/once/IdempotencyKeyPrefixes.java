@@ -37,6 +37,10 @@ public final class IdempotencyKeyPrefixes {
                 && key.substring(start).startsWith(NAME);
     }
 
+    public static boolean isIdempotencyPrefix(ByteString prefix) {
+        return prefix.endsWith(NAME);
+    }
+
     public static ByteString idempotencyPrefix(ByteString place) {
         return place.concat(NAME);
     }

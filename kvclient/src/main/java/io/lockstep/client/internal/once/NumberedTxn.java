@@ -50,9 +50,9 @@ final class NumberedTxn {
 
     private void send() {
         caller.numbered(KVGrpc.getTxnMethod(), withoutPlaceholder(withPlaceholder), NumberedWriteRouter.Need.OUTCOME)
-                .whenComplete((answer, wrapped) -> {
+                .whenComplete((response, wrapped) -> {
                     if (wrapped == null) {
-                        outcome.complete(answer.map(this::outcomeOf));
+                        outcome.complete(response.map(this::outcomeOf));
                         return;
                     }
                     Throwable failure = Futures.cause(wrapped);
@@ -91,20 +91,20 @@ final class NumberedTxn {
         return IdempotencyKey.NONE.hasKey(step.getRequestPut().getKey()) ? NOTHING : step;
     }
 
-    private TxnOutcome outcomeOf(TxnResponse answer) {
-        ByteString note = note(withPlaceholder, answer);
+    private TxnOutcome outcomeOf(TxnResponse response) {
+        ByteString note = note(withPlaceholder, response);
         return note == null
-                ? TxnOutcome.nothing(answer)
-                : new TxnOutcome(note, answer.getHeader().getRevision(), answer);
+                ? TxnOutcome.nothing(response)
+                : new TxnOutcome(note, response.getHeader().getRevision(), response);
     }
 
-    private static @Nullable ByteString note(TxnRequest txn, TxnResponse answer) {
-        List<RequestOp> steps = answer.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
+    private static @Nullable ByteString note(TxnRequest txn, TxnResponse response) {
+        List<RequestOp> steps = response.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
         ByteString note = null;
         for (int at = 0; at < steps.size() && note == null; at++) {
             RequestOp step = steps.get(at);
             if (step.hasRequestTxn()) {
-                note = note(step.getRequestTxn(), answer.getResponses(at).getResponseTxn());
+                note = note(step.getRequestTxn(), response.getResponses(at).getResponseTxn());
             } else if (IdempotencyKey.NONE.hasKey(step.getRequestPut().getKey())) {
                 note = step.getRequestPut().getValue();
             }

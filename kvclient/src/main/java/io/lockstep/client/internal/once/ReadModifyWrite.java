@@ -77,8 +77,8 @@ public final class ReadModifyWrite<V> {
             attemptedNanos = System.nanoTime();
             after(
                     caller.range(GetOptions.DEFAULT.toRequest(key)),
-                    answer -> calculate(
-                            SingleKeyResults.key(answer), answer.getHeader().getRevision()));
+                    response -> calculate(
+                            SingleKeyResults.key(response), response.getHeader().getRevision()));
         }
     }
 
@@ -125,19 +125,19 @@ public final class ReadModifyWrite<V> {
                 result.complete(value);
             } else {
                 writing = false;
-                conflict(outcome.answer());
+                conflict(outcome.response());
             }
         });
     }
 
-    private void conflict(TxnResponse answer) {
+    private void conflict(TxnResponse response) {
         if (++conflicts >= CasConflictBackoff.MAX) {
             result.completeExceptionally(caller.refusal(
                     Status.Code.ABORTED,
                     "the key " + arguments.key() + " was changed during each of " + conflicts
                             + " attempts to update it: check that the function does not write this key itself"));
         } else if (CasConflictBackoff.skipsPause(conflicts)) {
-            calculate(SingleKeyResults.key(answer, 0), answer.getHeader().getRevision());
+            calculate(SingleKeyResults.key(response, 0), response.getHeader().getRevision());
         } else {
             long pauseNanos = CasConflictBackoff.pauseNanos(conflicts, System.nanoTime() - attemptedNanos);
             caller.balancer().schedule(pauseNanos, this::read);

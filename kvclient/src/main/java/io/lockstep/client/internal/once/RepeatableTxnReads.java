@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The reads of one branch of a transaction, in a form that can be repeated after the answer was lost. A read before the
+ * The reads of one branch of a transaction, in a form that can be repeated after the response was lost. A read before the
  * first write saw the revision before the transaction's, and a read after the last write saw the transaction's own
  * revision. Other reads can't be repeated: they saw a state that no revision has, or depend on a nested branch that the
  * client can't identify.

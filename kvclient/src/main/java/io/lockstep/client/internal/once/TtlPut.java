@@ -30,6 +30,7 @@ public final class TtlPut {
         return ExpiryTimerLease.grant(caller, Duration.ofSeconds(request.getTtl()))
                 .thenCompose(lease -> caller.put(
                                 request.toBuilder().clearTtl().setLease(lease).build())
-                        .thenApply(answer -> answer.toBuilder().setLease(lease).build()));
+                        .thenApply(
+                                response -> response.toBuilder().setLease(lease).build()));
     }
 }

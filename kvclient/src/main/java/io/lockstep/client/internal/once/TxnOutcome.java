@@ -8,12 +8,12 @@ import io.lockstep.api.TxnResponse;
  *
  * @param note what the transaction wrote into its idempotency key
  * @param revision the revision of its changes, or 0 if a condition did not hold, so that nothing has happened or will
- * @param answer the transaction's response. If the original response was lost, this is the response to a retry, and
+ * @param response the transaction's response. If the original response was lost, this is the response to a retry, and
  *     reports failed conditions although the transaction happened
  */
-public record TxnOutcome(ByteString note, long revision, TxnResponse answer) {
-    static TxnOutcome nothing(TxnResponse answer) {
-        return new TxnOutcome(ByteString.EMPTY, 0, answer);
+public record TxnOutcome(ByteString note, long revision, TxnResponse response) {
+    static TxnOutcome nothing(TxnResponse response) {
+        return new TxnOutcome(ByteString.EMPTY, 0, response);
     }
 
     public boolean happened() {

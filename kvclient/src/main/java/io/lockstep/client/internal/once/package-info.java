@@ -1,5 +1,5 @@
 /**
- * Transactions that happen exactly once even if answers are lost, and the features built on them: updates,
+ * Transactions that happen exactly once even if responses are lost, and the features built on them: updates,
  * {@code commitOnce} and counters. Everything runs on the event loop, except the user's function in an update.
  */
 @NullMarked

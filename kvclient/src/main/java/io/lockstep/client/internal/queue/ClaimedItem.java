@@ -43,7 +43,7 @@ public final class ClaimedItem {
         return new ClaimedItem(itemClaim, value, 1, ByteString.EMPTY);
     }
 
-    /** Returns the read whose answer {@link #of} needs. */
+    /** Returns the read whose response {@link #of} needs. */
     static Txn readTxn(ItemClaim itemClaim) {
         QueueKeyLayout keys = itemClaim.keys();
         return Txn.when(itemClaim.isHeld())
@@ -54,17 +54,17 @@ public final class ClaimedItem {
                         Op.get(keys.about(itemClaim.id(), QueueKeyLayout.About.FAILURE)));
     }
 
-    /** Returns the item in the answer, or empty if the claim or the item is gone. */
-    static Optional<ClaimedItem> of(ItemClaim itemClaim, TxnResponse answer) {
-        if (!answer.getSucceeded() || SingleKeyResults.key(answer, 0).getModRevision() == 0) {
+    /** Returns the item in the response, or empty if the claim or the item is gone. */
+    static Optional<ClaimedItem> of(ItemClaim itemClaim, TxnResponse response) {
+        if (!response.getSucceeded() || SingleKeyResults.key(response, 0).getModRevision() == 0) {
             return Optional.empty();
         }
         return Optional.of(new ClaimedItem(
                 itemClaim,
-                SingleKeyResults.key(answer, 0).getValue(),
-                SingleKeyResults.key(answer, 1).getVersion()
-                        - SingleKeyResults.key(answer, 2).getVersion(),
-                SingleKeyResults.key(answer, 3).getValue()));
+                SingleKeyResults.key(response, 0).getValue(),
+                SingleKeyResults.key(response, 1).getVersion()
+                        - SingleKeyResults.key(response, 2).getVersion(),
+                SingleKeyResults.key(response, 3).getValue()));
     }
 
     static ByteString encode(WorkQueue.Failure failure) {

@@ -100,7 +100,7 @@ public final class DequeueCall {
         DequeueCall dequeueCall = new DequeueCall(source, lease, timeout);
         dequeueCall.failIfUnanswered();
         if (source.limiter().enter(dequeueCall)) {
-            dequeueCall.look();
+            dequeueCall.findFreeItem();
         }
         dequeueCall.result.whenComplete((item, failure) -> dequeueCall.admitNext());
         return dequeueCall.result;
@@ -108,7 +108,7 @@ public final class DequeueCall {
 
     private void admitNext() {
         // Use a new task. If the lease has ended, each consumer leaves at once, and the stack would overflow.
-        source.limiter().leave(this).ifPresent(next -> caller.balancer().schedule(0, next::look));
+        source.limiter().leave(this).ifPresent(next -> caller.balancer().schedule(0, next::findFreeItem));
     }
 
     private long leftNanos() {
@@ -119,11 +119,12 @@ public final class DequeueCall {
         return !result.isDone() && lease.isAlive() && leftNanos() > 0;
     }
 
-    private void look() {
-        look(new FreeItemSearch(keys, Objects.requireNonNull(source.cursor().get())));
+    private void findFreeItem() {
+        findFreeItem(
+                new FreeItemSearch(keys, Objects.requireNonNull(source.cursor().get())));
     }
 
-    private void look(FreeItemSearch search) {
+    private void findFreeItem(FreeItemSearch search) {
         if (result.isDone()) {
             return;
         }
@@ -131,18 +132,18 @@ public final class DequeueCall {
             operation.fail(Status.Code.FAILED_PRECONDITION, "the lease has ended");
             return;
         }
-        reads.run(search.readTxn(), this::isWanted).whenComplete((answer, failure) -> {
-            if (answer == null) {
+        reads.run(search.readTxn(), this::isWanted).whenComplete((response, failure) -> {
+            if (response == null) {
                 result.completeExceptionally(failure);
             } else {
-                search.next(answer).ifPresentOrElse(this::look, () -> choose(search, answer));
+                search.next(response).ifPresentOrElse(this::findFreeItem, () -> choose(search, response));
             }
         });
     }
 
-    private void choose(FreeItemSearch search, TxnResponse answer) {
-        source.cursor().set(search.cursor(answer));
-        List<ByteString> free = search.free(answer);
+    private void choose(FreeItemSearch search, TxnResponse response) {
+        source.cursor().set(search.cursor(response));
+        List<ByteString> free = search.free(response);
         if (!free.isEmpty()) {
             claim(txns -> txns.firstFree(free), this::fetch);
             return;
@@ -153,7 +154,7 @@ public final class DequeueCall {
         } else if (first == null) {
             queueUp();
         } else {
-            await(first, answer.getHeader().getRevision() + 1);
+            await(first, response.getHeader().getRevision() + 1);
         }
     }
 
@@ -178,28 +179,28 @@ public final class DequeueCall {
     private void lost(long claimNanos) {
         int losses = conflicts.incrementAndGet();
         if (first != null) {
-            look();
+            findFreeItem();
         } else if (leftNanos() > 0) {
             queueUp();
         } else {
             // There is no time to wait for the permit, but the call must not end while an item may be free.
             // The pause is random, and grows fourfold with each loss.
             long longest = Math.min(claimNanos << Math.min(2 * losses, 16), LONGEST_PAUSE_NANOS);
-            operation.after(ThreadLocalRandom.current().nextLong(longest + 1), this::look);
+            operation.after(ThreadLocalRandom.current().nextLong(longest + 1), this::findFreeItem);
         }
     }
 
     private void fetch(ItemClaim itemClaim) {
-        reads.run(ClaimedItem.readTxn(itemClaim), lease::isAlive).whenComplete((answer, failure) -> {
-            if (answer == null) {
+        reads.run(ClaimedItem.readTxn(itemClaim), lease::isAlive).whenComplete((response, failure) -> {
+            if (response == null) {
                 result.completeExceptionally(failure);
                 itemClaim.refund();
                 return;
             }
-            Optional<ClaimedItem> claimed = ClaimedItem.of(itemClaim, answer);
+            Optional<ClaimedItem> claimed = ClaimedItem.of(itemClaim, response);
             if (claimed.isEmpty()) {
                 // The claim is gone: the lease has ended, or somebody has deleted the claim or the item.
-                itemClaim.release().whenComplete((released, over) -> look());
+                itemClaim.release().whenComplete((released, over) -> findFreeItem());
             } else {
                 deliver(claimed.get());
             }
@@ -224,10 +225,10 @@ public final class DequeueCall {
                     lock.leave();
                 });
                 operation.after(leftNanos(), this::endUnlessItemsAreFree);
-                look();
+                findFreeItem();
             } else if (leftNanos() <= 0) {
                 endUnlessItemsAreFree();
-                look();
+                findFreeItem();
             } else {
                 result.completeExceptionally(failure);
             }
@@ -256,7 +257,7 @@ public final class DequeueCall {
                 result,
                 () -> watch.newItem()
                         .filter(item -> lease.isAlive())
-                        .ifPresentOrElse(item -> claimNew(item, permit), this::look),
+                        .ifPresentOrElse(item -> claimNew(item, permit), this::findFreeItem),
                 reason -> operation.fail(Status.Code.FAILED_PRECONDITION, reason));
     }
 

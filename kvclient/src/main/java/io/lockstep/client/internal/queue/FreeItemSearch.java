@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One read that searches a queue for its oldest free items. It builds the read and interprets the answer, without I/O.
+ * One read that searches a queue for its oldest free items. It builds the read and interprets the response, without I/O.
  *
  * <p>Thousands of items at the front may be waiting for their delay, each with a claim. To avoid fetching their keys
  * for every item behind them, the search starts at a cursor, and only counts the keys before it. Each claim belongs to
@@ -48,19 +48,19 @@ record FreeItemSearch(QueueKeyLayout keys, ByteString from, long limit) {
                         Op.get(keys.items(), count.range(keys.item(from))));
     }
 
-    /** Returns the next read, if this answer is not enough to identify the oldest free items. */
-    Optional<FreeItemSearch> next(TxnResponse answer) {
-        long claimsAfter = read(answer, 0).getCount();
-        if (!from.isEmpty() && read(answer, 2).getCount() != read(answer, 3).getCount()) {
+    /** Returns the next read, if this response is not enough to identify the oldest free items. */
+    Optional<FreeItemSearch> next(TxnResponse response) {
+        long claimsAfter = read(response, 0).getCount();
+        if (!from.isEmpty() && read(response, 2).getCount() != read(response, 3).getCount()) {
             return Optional.of(new FreeItemSearch(keys, ByteString.EMPTY));
         }
-        boolean tooFew = read(answer, 1).getMore() && free(answer).isEmpty();
+        boolean tooFew = read(response, 1).getMore() && free(response).isEmpty();
         return tooFew ? Optional.of(new FreeItemSearch(keys, from, claimsAfter + PAGE_ITEMS)) : Optional.empty();
     }
 
-    List<ByteString> free(TxnResponse answer) {
-        Set<ByteString> claimed = new HashSet<>(ids(read(answer, 0), keys.claims()));
-        return ids(read(answer, 1), keys.items()).stream()
+    List<ByteString> free(TxnResponse response) {
+        Set<ByteString> claimed = new HashSet<>(ids(read(response, 0), keys.claims()));
+        return ids(read(response, 1), keys.items()).stream()
                 .filter(id -> !claimed.contains(id))
                 .limit(DequeueCall.CANDIDATES)
                 .toList();
@@ -69,13 +69,13 @@ record FreeItemSearch(QueueKeyLayout keys, ByteString from, long limit) {
     /**
      * Returns where the next search should start: at the first free item or, if none is free, at the last item read.
      */
-    ByteString cursor(TxnResponse answer) {
-        List<ByteString> items = ids(read(answer, 1), keys.items());
-        return free(answer).stream().findFirst().orElse(items.isEmpty() ? from : items.get(items.size() - 1));
+    ByteString cursor(TxnResponse response) {
+        List<ByteString> items = ids(read(response, 1), keys.items());
+        return free(response).stream().findFirst().orElse(items.isEmpty() ? from : items.get(items.size() - 1));
     }
 
-    private static RangeResponse read(TxnResponse answer, int step) {
-        return answer.getResponses(step).getResponseRange();
+    private static RangeResponse read(TxnResponse response, int step) {
+        return response.getResponses(step).getResponseRange();
     }
 
     private static List<ByteString> ids(RangeResponse found, ByteString prefix) {

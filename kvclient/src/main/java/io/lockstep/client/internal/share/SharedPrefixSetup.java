@@ -142,9 +142,9 @@ public final class SharedPrefixSetup {
         LeaseGrantRequest grant =
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(PROBE_SECONDS).build();
         BlockingCallAdapter.await(() -> here.caller().write(LeaseGrpc.getLeaseGrantMethod(), grant));
-        LeaseTimeToLiveRequest look =
+        LeaseTimeToLiveRequest ttlRequest =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).build();
-        return BlockingCallAdapter.await(() -> there.localRead(LeaseGrpc.getLeaseTimeToLiveMethod(), look))
+        return BlockingCallAdapter.await(() -> there.localRead(LeaseGrpc.getLeaseTimeToLiveMethod(), ttlRequest))
                         .getTTL()
                 >= 0;
     }

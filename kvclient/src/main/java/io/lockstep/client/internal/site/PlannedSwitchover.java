@@ -70,15 +70,15 @@ public final class PlannedSwitchover {
     }
 
     public CompletableFuture<Switched> start() {
-        look();
+        pollBothSites();
         return done;
     }
 
-    private void look() {
+    private void pollBothSites() {
         if (done.isDone()) {
             return;
         }
-        long lookedNanos = System.nanoTime();
+        long polledNanos = System.nanoTime();
         CompletableFuture<SiteStatus> there = from.status();
         to.current().thenApply(to.form()).whenComplete((here, failure) -> {
             if (here == null) {
@@ -91,12 +91,12 @@ public final class PlannedSwitchover {
             }
             there.whenComplete((other, unheard) -> {
                 if (other != null) {
-                    decide(here, other, lookedNanos);
+                    decide(here, other, polledNanos);
                 } else if (mayHaveYielded || isEtcd(unheard)) {
                     finish(here); // an etcd can't yield: its writers were stopped
                 } else if (isTransient(unheard)) {
                     onSilence(
-                            lookedNanos,
+                            polledNanos,
                             "the other site does not answer, so it can't hand over; if it is lost, promote this one");
                 } else {
                     again(unheard);
@@ -105,7 +105,7 @@ public final class PlannedSwitchover {
         });
     }
 
-    private void decide(SiteStatus here, SiteStatus there, long lookedNanos) {
+    private void decide(SiteStatus here, SiteStatus there, long polledNanos) {
         silentNanos = isCutOff(here) ? silentNanos : null;
         if (here.clusterId() == there.clusterId()) {
             refuse("both clients connect to the same site: a switch needs a client of each site");
@@ -121,7 +121,7 @@ public final class PlannedSwitchover {
             again(notYet("this site is still copying the other one"));
         } else if (isCutOff(here)) {
             onSilence(
-                    lookedNanos,
+                    polledNanos,
                     (here.link().filter(Link::connected).isPresent()
                                     ? "this site receives no changes"
                                     : "this site does not reach the other one")
@@ -146,8 +146,8 @@ public final class PlannedSwitchover {
     }
 
     /** Retries after a pause, unless the other site has been unreachable for too long. */
-    private void onSilence(long lookedNanos, String why) {
-        silentNanos = silentNanos == null ? lookedNanos : silentNanos;
+    private void onSilence(long polledNanos, String why) {
+        silentNanos = silentNanos == null ? polledNanos : silentNanos;
         if (System.nanoTime() - silentNanos < MAX_SILENCE_NANOS) {
             again(notYet(why));
         } else {
@@ -241,7 +241,7 @@ public final class PlannedSwitchover {
         boolean late = endNanos - System.nanoTime() < EndpointBalancer.PAUSE_NANOS;
         if (!isTransient(failure)
                 || late
-                || to.caller().balancer().schedule(EndpointBalancer.PAUSE_NANOS, this::look) == null) {
+                || to.caller().balancer().schedule(EndpointBalancer.PAUSE_NANOS, this::pollBothSites) == null) {
             done.completeExceptionally(outcome(Futures.cause(failure)));
         }
     }

@@ -34,7 +34,7 @@ public final class ElectionObserveStream implements AutoCloseable {
     private KeyValue notified = KeyValue.getDefaultInstance();
 
     private boolean closed;
-    /** Completes when the listener has returned. Only then is the next answer requested, or the stream replaced. */
+    /** Completes when the listener has returned. Only then is the next response requested, or the stream replaced. */
     private CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
 
     /** How many tokens in a row were refused. */
@@ -101,11 +101,11 @@ public final class ElectionObserveStream implements AutoCloseable {
                     private boolean answered;
 
                     @Override
-                    public void onMessage(LeaderResponse answer) {
+                    public void onMessage(LeaderResponse response) {
                         refusedTokens.set(0);
                         boolean first = !answered;
                         answered = true;
-                        inOrder(() -> deliver(answer, first)).thenRun(() -> next.request(1));
+                        inOrder(() -> deliver(response, first)).thenRun(() -> next.request(1));
                     }
 
                     @Override
@@ -143,18 +143,18 @@ public final class ElectionObserveStream implements AutoCloseable {
     }
 
     /**
-     * @param first whether the answer is the first of its stream. That one comes from a linearizable read, so it is
+     * @param first whether the response is the first of its stream. That one comes from a linearizable read, so it is
      *     current even if its revisions are lower, as after a restore
      */
-    private void deliver(LeaderResponse answer, boolean first) {
+    private void deliver(LeaderResponse response, boolean first) {
         synchronized (this) {
-            KeyValue leader = answer.getKv();
+            KeyValue leader = response.getKv();
             if (closed || (first ? leader.equals(notified) : !isLater(leader, notified))) {
                 return;
             }
             notified = leader;
         }
-        listener.accept(answer);
+        listener.accept(response);
     }
 
     /** Later leaders have a higher create revision, and later values of one leader a higher mod revision. */

@@ -26,7 +26,7 @@ public final class OneShotWatch implements WatchListener {
      *
      * @param matters gets the events of each response, until it returns true
      * @param over ends the watch when it completes
-     * @param look is called after a relevant change, or when a change may have been missed, unless the wait is over
+     * @param recheck is called after a relevant change, or when a change may have been missed, unless the wait is over
      * @param refused gets the server's reason if the server refuses the watch
      */
     public static void await(
@@ -34,34 +34,34 @@ public final class OneShotWatch implements WatchListener {
             WatchCreateRequest request,
             Predicate<List<Event>> matters,
             CompletableFuture<?> over,
-            Runnable look,
+            Runnable recheck,
             Consumer<String> refused) {
         OneShotWatch oneShot = new OneShotWatch(matters, refused);
         ResumableWatch watch;
         try {
             watch = ResumableWatch.start(caller, request, oneShot);
         } catch (RuntimeException mistake) {
-            caller.balancer().restart(look); // a user's interceptor has thrown
+            caller.balancer().restart(recheck); // a user's interceptor has thrown
             return;
         }
         over.whenComplete((done, failure) -> oneShot.changed.complete(null));
         oneShot.changed.thenRun(() -> {
             watch.close();
             if (!over.isDone()) {
-                look.run();
+                recheck.run();
             }
         });
     }
 
     @Override
-    public void onAnswer(WatchResponse answer) {
-        if (!changed.isDone() && matters.test(answer.getEventsList())) {
+    public void onAnswer(WatchResponse response) {
+        if (!changed.isDone() && matters.test(response.getEventsList())) {
             changed.complete(null);
         }
     }
 
     @Override
-    public void onCompacted(WatchResponse answer) {
+    public void onCompacted(WatchResponse response) {
         changed.complete(null); // a change may have been missed, so the caller must read again
     }
 

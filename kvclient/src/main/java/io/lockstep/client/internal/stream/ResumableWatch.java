@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * continues.
  *
  * <p>An idle watch requests progress notifications. Without them it would resume from its last event, which may have
- * been compacted long ago. It requests them only while idle, because in etcd before 3.5.13 the answer can overtake
+ * been compacted long ago. It requests them only while idle, because in etcd before 3.5.13 the response can overtake
  * events.
  *
  * <p>If the cluster lacks changes that the watch has seen, the watch ends as it would after a compaction, but with a
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * and at an etcd, the watch has only the revision: a lower one may come from a lagging member, so a linearizable read
  * decides.
  *
- * <p>One answer is processed at a time. The lock is shared by the event loop, the listener's thread and the user's
+ * <p>One response is processed at a time. The lock is shared by the event loop, the listener's thread and the user's
  * threads.
  */
 public final class ResumableWatch implements AutoCloseable {
@@ -61,7 +61,7 @@ public final class ResumableWatch implements AutoCloseable {
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The watch id in the answer to a progress request. Periodic progress notifications carry the watch's own id. */
+    /** The watch id in the response to a progress request. Periodic progress notifications carry the watch's own id. */
     private static final long WHOLE_STREAM = -1;
 
     private static final WatchRequest PROGRESS = WatchRequest.newBuilder()
@@ -76,7 +76,7 @@ public final class ResumableWatch implements AutoCloseable {
     private final Runnable closing = this::close;
     private final CompletableFuture<ResumableWatch> started = new CompletableFuture<>();
 
-    /** The first revision that the listener has not seen; 0 until the first answer, if there is no start revision. */
+    /** The first revision that the listener has not seen; 0 until the first response, if there is no start revision. */
     private long next;
 
     /** The newest revision that any member has reported. */
@@ -181,8 +181,8 @@ public final class ResumableWatch implements AutoCloseable {
     }
 
     /**
-     * Requests the watch's progress, without blocking. If the watch is up to date, the listener gets an answer without
-     * events. If it is behind, or the server has not created it yet, there is no answer, and the caller must ask again.
+     * Requests the watch's progress, without blocking. If the watch is up to date, the listener gets a response without
+     * events. If it is behind, or the server has not created it yet, there is no response, and the caller must ask again.
      */
     public synchronized void askProgress() {
         if (stream != null) {
@@ -247,7 +247,7 @@ public final class ResumableWatch implements AutoCloseable {
         /** A revision that the watch has seen, but that this member lacked when it created the watch; otherwise 0. */
         private long doubted;
 
-        /** Whether the listener requested the latest progress notification, and so gets the answer. */
+        /** Whether the listener requested the latest progress notification, and so gets the response. */
         private boolean showsProgress = true;
 
         private @Nullable ScheduledFuture<?> idleTimer;
@@ -329,13 +329,13 @@ public final class ResumableWatch implements AutoCloseable {
                     .setKey(request.getKey())
                     .setCountOnly(true)
                     .build();
-            caller.range(any).whenComplete((answer, failure) -> {
-                if (answer == null) {
+            caller.range(any).whenComplete((response, failure) -> {
+                if (response == null) {
                     synchronized (ResumableWatch.this) {
                         doubted = revision;
                     }
-                } else if (answer.getHeader().getRevision() < revision) {
-                    wentBack(revision, answer.getHeader());
+                } else if (response.getHeader().getRevision() < revision) {
+                    wentBack(revision, response.getHeader());
                 }
             });
         }
@@ -370,22 +370,22 @@ public final class ResumableWatch implements AutoCloseable {
         }
 
         @Override
-        public void onMessage(WatchResponse answer) {
-            if (answer.getCreated()
-                    && !answer.getCanceled()
-                    && answer.getHeader().getRevision() < needed) {
+        public void onMessage(WatchResponse response) {
+            if (response.getCreated()
+                    && !response.getCanceled()
+                    && response.getHeader().getRevision() < needed) {
                 leave("the member lacks revision " + needed);
             }
             boolean isCovered;
             synchronized (ResumableWatch.this) {
-                isCovered = left || answer.getCanceled() || history.covers(answer);
+                isCovered = left || response.getCanceled() || history.covers(response);
             }
             if (isCovered) {
-                accept(answer);
+                accept(response);
             } else {
-                balancer.histories().of(channel, answer, needed == 0).whenComplete((ofSite, failure) -> {
+                balancer.histories().of(channel, response, needed == 0).whenComplete((ofSite, failure) -> {
                     if (failure == null) {
-                        compare(ofSite, answer);
+                        compare(ofSite, response);
                     } else {
                         leave("the site's timelines can't be read: "
                                 + Futures.cause(failure).getMessage());
@@ -394,33 +394,33 @@ public final class ResumableWatch implements AutoCloseable {
             }
         }
 
-        private void compare(Optional<History> ofSite, WatchResponse answer) {
+        private void compare(Optional<History> ofSite, WatchResponse response) {
             long seen;
             boolean continues;
             synchronized (ResumableWatch.this) {
                 seen = Math.min(next - 1, newest);
-                continues = left || history.continuesIn(ofSite, answer, seen);
+                continues = left || history.continuesIn(ofSite, response, seen);
             }
             if (continues) {
-                accept(answer);
+                accept(response);
             } else {
-                wentBack(seen, answer.getHeader());
+                wentBack(seen, response.getHeader());
             }
         }
 
-        private void accept(WatchResponse answer) {
+        private void accept(WatchResponse response) {
             boolean shown;
             synchronized (ResumableWatch.this) {
                 if (left || busy) { // only the end of the watch can be in progress here
                     return;
                 }
-                shown = answer.getCanceled() || note(answer);
+                shown = response.getCanceled() || note(response);
                 busy = shown;
             }
             if (shown) {
                 WatchResponse asked = request.getWithTimeline()
-                        ? answer
-                        : answer.toBuilder().clearTimeline().clearMark().build();
+                        ? response
+                        : response.toBuilder().clearTimeline().clearMark().build();
                 caller.listenerExecutor().execute(() -> take(asked));
             } else {
                 started.complete(ResumableWatch.this);
@@ -429,35 +429,35 @@ public final class ResumableWatch implements AutoCloseable {
             }
         }
 
-        /** Advances the watch's position to this answer. Returns whether the listener gets the answer. */
-        private boolean note(WatchResponse answer) {
+        /** Advances the watch's position to this response. Returns whether the listener gets the response. */
+        private boolean note(WatchResponse response) {
             refusedTokens = 0;
-            long header = answer.getHeader().getRevision();
-            int events = answer.getEventsCount();
-            if (answer.getCreated() && header < newest) {
+            long header = response.getHeader().getRevision();
+            int events = response.getEventsCount();
+            if (response.getCreated() && header < newest) {
                 doubted = newest;
             }
             newest = Math.max(newest, header);
             if (events > 0) {
                 idle = false;
-                next = answer.getEvents(events - 1).getKv().getModRevision() + 1;
+                next = response.getEvents(events - 1).getKv().getModRevision() + 1;
                 return true;
             }
-            if (answer.getCreated()) {
+            if (response.getCreated()) {
                 created = true;
                 next = next > 0 ? next : header + 1;
                 return false;
             }
             next = Math.max(next, header + 1);
-            return showsProgress || answer.getWatchId() != WHOLE_STREAM;
+            return showsProgress || response.getWatchId() != WHOLE_STREAM;
         }
 
-        private void take(WatchResponse answer) {
+        private void take(WatchResponse response) {
             try {
-                if (answer.getCanceled()) {
-                    canceled(this, answer);
+                if (response.getCanceled()) {
+                    canceled(this, response);
                 } else if (!isOver()) {
-                    listener.onAnswer(answer);
+                    listener.onAnswer(response);
                 }
             } finally {
                 Runnable then;
@@ -530,15 +530,15 @@ public final class ResumableWatch implements AutoCloseable {
         return !over && balancer.dropsToken(reason) && ++refusedTokens <= MAX_REFUSED_TOKENS;
     }
 
-    private void canceled(Stream by, WatchResponse answer) {
-        if (answer.getCompactRevision() > 0) {
-            if (end(Status.Code.OUT_OF_RANGE, WatchEventDispatcher.whyHistoryIsGone(answer))) {
-                listener.onCompacted(answer);
+    private void canceled(Stream by, WatchResponse response) {
+        if (response.getCompactRevision() > 0) {
+            if (end(Status.Code.OUT_OF_RANGE, WatchEventDispatcher.whyHistoryIsGone(response))) {
+                listener.onCompacted(response);
             }
-        } else if (mayLogInAgain(answer.getCancelReason())) {
+        } else if (mayLogInAgain(response.getCancelReason())) {
             by.leave("its token is no longer valid");
         } else {
-            refused(answer.getCancelReason());
+            refused(response.getCancelReason());
         }
     }
 

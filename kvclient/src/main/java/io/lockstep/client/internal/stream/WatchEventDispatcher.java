@@ -54,9 +54,9 @@ public final class WatchEventDispatcher implements WatchListener {
     }
 
     @Override
-    public void onAnswer(WatchResponse answer) {
-        long upTo = answer.getHeader().getRevision();
-        for (Event event : answer.getEventsList()) {
+    public void onAnswer(WatchResponse response) {
+        long upTo = response.getHeader().getRevision();
+        for (Event event : response.getEventsList()) {
             WatchEvent change = WatchEvent.of(event);
             deliver(() -> listener.accept(change));
             upTo = change.revision();
@@ -68,7 +68,7 @@ public final class WatchEventDispatcher implements WatchListener {
     private void deliver(Runnable call) {
         ResumableWatch own = watch;
         if (own != null && own.isOver()) {
-            return; // the watch was closed in the middle of this answer's events
+            return; // the watch was closed in the middle of this response's events
         }
         try {
             call.run();
@@ -78,8 +78,8 @@ public final class WatchEventDispatcher implements WatchListener {
     }
 
     @Override
-    public void onCompacted(WatchResponse answer) {
-        ended.accept(caller.refusal(Status.Code.OUT_OF_RANGE, whyHistoryIsGone(answer)));
+    public void onCompacted(WatchResponse response) {
+        ended.accept(caller.refusal(Status.Code.OUT_OF_RANGE, whyHistoryIsGone(response)));
     }
 
     static String whyHistoryIsGone(WatchResponse last) {

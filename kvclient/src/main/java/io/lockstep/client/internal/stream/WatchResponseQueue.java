@@ -14,25 +14,25 @@ import java.util.concurrent.TimeUnit;
  */
 public final class WatchResponseQueue implements WatchListener, AutoCloseable {
     /** Filled by the client's listener thread, emptied by the reader. */
-    private final BlockingQueue<WatchResponse> answers = new ArrayBlockingQueue<>(1);
+    private final BlockingQueue<WatchResponse> responses = new ArrayBlockingQueue<>(1);
 
     /** Returns empty if nothing comes in time. */
     public Optional<WatchResponse> poll(Duration timeout) throws InterruptedException {
-        return Optional.ofNullable(answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
+        return Optional.ofNullable(responses.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     @Override
-    public void onAnswer(WatchResponse answer) {
+    public void onAnswer(WatchResponse response) {
         try {
-            answers.put(answer);
+            responses.put(response);
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
     @Override
-    public void onCompacted(WatchResponse answer) {
-        onAnswer(answer);
+    public void onCompacted(WatchResponse response) {
+        onAnswer(response);
     }
 
     @Override
@@ -46,6 +46,6 @@ public final class WatchResponseQueue implements WatchListener, AutoCloseable {
     /** Releases a listener that waits for space. Close the watch first. */
     @Override
     public void close() {
-        answers.clear();
+        responses.clear();
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the events of a watch to a subscriber, as many as it has requested. Without demand, the watch's thread waits
- * here, and the client requests nothing more from the server. So only one answer is in memory, and no queue is needed.
+ * here, and the client requests nothing more from the server. So only one response is in memory, and no queue is needed.
  *
  * <p>Reactive Streams allows only one signal at a time, even if the subscriber or the client ends the subscription on
  * another thread. So only the thread that has set {@link #busy} may signal, and it also delivers a final signal that

@@ -51,14 +51,14 @@ class AcquireRulesSimulationTest {
             this.exclusive = exclusive;
             this.created = store.put(key, value);
             all.add(this);
-            follow(rule.decide(created, store.look(rule, 0)));
+            follow(rule.decide(created, store.readQueue(rule, 0)));
         }
 
         boolean hasTurn() {
             return verdict instanceof AcquireRule.Acquired;
         }
 
-        /** Makes the change that the last look has led to, if it still may, or looks again. */
+        /** Makes the change that the last read has led to, if it still may, or reads again. */
         void act() {
             if (verdict instanceof AcquireRule.Change change) {
                 verdict = new AcquireRule.AwaitDeletion(KeyRange.single("nothing"), Set.of());
@@ -67,7 +67,7 @@ class AcquireRulesSimulationTest {
                 }
                 return;
             }
-            follow(rule.decide(created, store.look(rule, created)));
+            follow(rule.decide(created, store.readQueue(rule, created)));
             if (hasTurn()) {
                 rule.opsOnAcquire(key).forEach(AcquireRulesSimulationTest.this::run);
             }
@@ -280,7 +280,7 @@ class AcquireRulesSimulationTest {
     }
 
     private List<Participant> waiting(BarrierRule barrier) {
-        long newestInside = BarrierRule.newestInside(store.look(barrier, 0));
+        long newestInside = BarrierRule.newestInside(store.readQueue(barrier, 0));
         return all.stream().filter(each -> each.created > newestInside).toList();
     }
 }

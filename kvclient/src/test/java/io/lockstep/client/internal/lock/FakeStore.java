@@ -91,7 +91,7 @@ final class FakeStore {
         return keys.isEmpty();
     }
 
-    AcquireRule.QueueState look(AcquireRule rule, long created) {
+    AcquireRule.QueueState readQueue(AcquireRule rule, long created) {
         List<RangeResponse> reads = new ArrayList<>();
         for (Op read : rule.queueReads(created)) {
             reads.add(range(Txn.of(read).toRequest().getSuccess(0).getRequestRange()));

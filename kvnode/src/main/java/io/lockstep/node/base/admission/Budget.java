@@ -105,7 +105,7 @@ public final class Budget {
         return control.refuse(name, client);
     }
 
-    /** Logs and counts a refusal whose answer the caller creates. */
+    /** Logs and counts a refusal whose response the caller creates. */
     public void report(ClientId client) {
         control.report(name, client);
     }

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 @ChannelHandler.Sharable
 final class SendBufferLimit extends ChannelOutboundHandlerAdapter {
-    /** A reset frees too little of a socket that holds less, such as a small answer on its way. */
+    /** A reset frees too little of a socket that holds less, such as a small response on its way. */
     private static final int MIN_FREED_BYTES = 8 << 10;
 
     /** Linux's {@code SOL_SOCKET} and {@code SO_MEMINFO}. The sixth number is {@code SK_MEMINFO_WMEM_QUEUED}. */

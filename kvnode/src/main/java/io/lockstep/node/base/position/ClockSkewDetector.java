@@ -37,7 +37,7 @@ public final class ClockSkewDetector {
     private long keptNanos;
 
     /**
-     * Returns the smallest offset that an answer proves. The other clock was read between this member's two readings.
+     * Returns the smallest offset that a response proves. The other clock was read between this member's two readings.
      */
     public static long ahead(long sentMillis, long otherMillis, long receivedMillis) {
         return Math.max(sentMillis - otherMillis, Math.min(0, receivedMillis - otherMillis));

@@ -81,7 +81,7 @@ public final class PortTlsContexts {
                 protocols);
         boolean onlyServers = isOfMembers && tls.outgoing().isEmpty();
         this.setup = new LoadedPortTls.Setup(tls, onlyServers, alpn, providers::onCertificate);
-        this.seen = look();
+        this.seen = readFileVersions();
         try {
             this.loaded = load();
             this.loadedNanos = System.nanoTime();
@@ -196,7 +196,7 @@ public final class PortTlsContexts {
     }
 
     private void reloadIfChanged() {
-        List<Object> found = look();
+        List<Object> found = readFileVersions();
         if (found.equals(seen)) {
             return;
         }
@@ -220,7 +220,7 @@ public final class PortTlsContexts {
      * Returns the attributes that reveal a change of the files. They include the inode, because a replaced file may
      * have the time and size of the old one.
      */
-    private List<Object> look() {
+    private List<Object> readFileVersions() {
         List<Object> found = new ArrayList<>();
         for (Path file : setup.tls().paths()) {
             try {

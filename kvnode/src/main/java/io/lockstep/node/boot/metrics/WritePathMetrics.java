@@ -47,7 +47,7 @@ public final class WritePathMetrics {
                 ackTracker::waiting);
         metrics.gauge(
                 "lockstep_writes_awaiting_members_bytes",
-                "Memory held by the answers to writes that wait for all members.",
+                "Memory held by the responses to writes that wait for all members.",
                 ackTracker::waitingBytes);
         metrics.counter(
                 "lockstep_writes_not_awaited_total",

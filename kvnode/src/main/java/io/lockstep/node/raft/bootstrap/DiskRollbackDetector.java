@@ -157,7 +157,7 @@ public final class DiskRollbackDetector implements HandshakeVerifier {
                 transport
                         .calls()
                         .call(id, KIND, now.toByteString(), context.config().electionTimeout())
-                        .whenComplete((answer, failure) -> {
+                        .whenComplete((response, failure) -> {
                             if (failure instanceof KvException known && known.error() != KvError.STOPPED) {
                                 sent.remove(id);
                             }

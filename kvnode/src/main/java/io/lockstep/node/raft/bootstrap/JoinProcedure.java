@@ -81,7 +81,7 @@ public final class JoinProcedure {
     }
 
     /**
-     * Asks until the cluster accepts this node, and stores the answer. Blocks.
+     * Asks until the cluster accepts this node, and stores the response. Blocks.
      *
      * @param timeout how long to keep asking. A node that asks to replace a member never gives up, because no operator
      *     may be there to restart it

@@ -14,16 +14,15 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
- * Ends the split brain that arises when two members of the same cluster are each forced to start a new cluster (like
- * etcd's {@code --force-new-cluster}). It does so by stopping one of the two members.
+ * Stops one of two members that were each forced to start a new cluster, as with etcd's {@code --force-new-cluster}.
  *
  * <p><b>Problem.</b> Before a member forces a new cluster, it probes the other members. But the probe can't detect a
  * member that is down, or that is forcing a new cluster at the same moment. Both new clusters then accept writes under
- * the same cluster id, and neither contacts the other.
+ * the same cluster id, and neither contacts the other. That is a split brain.
  *
- * <p><b>Rule.</b> A member that has forced a new cluster keeps probing the addresses of its former peers for as long as
- * it is the only member of that cluster. If it finds a former peer that has also forced a new cluster, it stops
- * permanently in two cases: the peer has been running for longer, or the peer's cluster has gained members.
+ * <p><b>Rule.</b> While a forced cluster has only one member, that member keeps probing its former peers. Suppose that
+ * it finds one that has also forced a new cluster. It then stops itself for good if that peer has run for longer, or
+ * if that peer's cluster has grown.
  */
 public final class SplitBrainGuard implements AutoCloseable {
 

@@ -9,15 +9,14 @@ import io.lockstep.node.raft.lifecycle.GroupContext;
 /**
  * Decides whether to accept a node that claims to be a member but is not in this node's member list.
  *
- * <p>The claim may be true, because after a crash the member list on disk may be older than the log. The unknown node
- * is therefore accepted as long as the Raft configuration in the log contains any member besides this one. The member
- * list is read again once the log has been replayed.
+ * <p>The claim may be true, because after a crash the member list on disk may be older than the log. So if the log
+ * shows that the cluster has other members, the unknown node is accepted for now. The member list is read again once
+ * the log has been replayed.
  *
- * <p>A single-member cluster is different. It cannot gain a member without this node, and as its leader, this node
- * knows every member that it has ever added. If an unknown member connects to such a leader, there are two
- * explanations. Either this node has lost its disk and bootstrapped a second time, or its disk was rolled back to a
- * time when it was the only member. In both cases, two clusters with the same identity would serve clients (a split
- * brain), so this node stops.
+ * <p>A cluster of one is different. Only this node could have added a member, so it would know that member. The claim
+ * then means that this node has forgotten its past: it has lost its disk and bootstrapped again, or its disk was rolled
+ * back to a time when it was alone. Two clusters with the same identity would serve clients (a split brain), so this
+ * node stops.
  */
 public final class UnknownMemberPolicy {
     private final GroupContext context;

@@ -62,9 +62,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs this member's part of the Raft group. Other packages use JRaft only through this class.
  *
- * <p>{@link #start} either fails with a one-line message, or returns a working group. If this node is an initial member
- * and its data directory is empty, the initial members first bootstrap the cluster in the background. There is no
- * leader until they have finished.
+ * <p>{@link #start} either fails with a one-line message, or returns a working group. A new cluster has no leader at that
+ * point, because its initial members must first bootstrap it. They do so in the background.
  *
  * <p>Any thread may call the methods. Starting and closing the group block, and {@link #status} may wait for JRaft's
  * locks.
@@ -171,7 +170,7 @@ public final class RaftGroup implements AutoCloseable {
     private void start() throws RaftStartException {
         transport.calls().handle(BootstrapProtocol.KIND, bootstrap::answer);
         transport.calls().handle(CommitIndexNotifier.KIND, (from, payload) -> notifier.onNotification(payload));
-        transport.calls().handle(ReadIndex.KIND, (from, payload) -> readIndex.answerTerm());
+        transport.calls().handle(ReadIndex.KIND, (from, payload) -> readIndex.responseTerm());
         transport.onRemoved(this::onRemoved);
         startTimers();
         if (bootstrap.isDone() || config.joined()) {
@@ -426,7 +425,7 @@ public final class RaftGroup implements AutoCloseable {
         return transport.cpu().delaysCommits(view.leadership().leaderId());
     }
 
-    /** How much longer an answer of the leader may take, because it or this member has lacked CPU time. */
+    /** How much longer a response of the leader may take, because it or this member has lacked CPU time. */
     public long timeoutExtensionNanos() {
         return transport.cpu().extensionNanos(view.leadership().leaderId());
     }

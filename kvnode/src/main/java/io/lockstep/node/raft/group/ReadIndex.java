@@ -68,7 +68,7 @@ final class ReadIndex {
     }
 
     /** Answers another member that asks for this one's term. */
-    CompletableFuture<ByteString> answerTerm() {
+    CompletableFuture<ByteString> responseTerm() {
         return CompletableFuture.completedFuture(
                 Term.newBuilder().setTerm(term.getAsLong()).build().toByteString());
     }
@@ -98,7 +98,7 @@ final class ReadIndex {
             } else {
                 messenger
                         .call(memberId, KIND, ByteString.EMPTY, timeout)
-                        .whenComplete((answer, failure) -> round.answered(failure == null ? termIn(answer) : 0));
+                        .whenComplete((response, failure) -> round.answered(failure == null ? termIn(response) : 0));
             }
         }
         return round.end;
@@ -127,9 +127,9 @@ final class ReadIndex {
         return term.getAsLong() == ledTerm;
     }
 
-    private static long termIn(ByteString answer) {
+    private static long termIn(ByteString response) {
         try {
-            return Term.parseFrom(answer).getTerm();
+            return Term.parseFrom(response).getTerm();
         } catch (InvalidProtocolBufferException e) {
             return 0;
         }

@@ -44,7 +44,7 @@ public final class SelfAddressedRaftRequests {
                 .setPeerId(self.toString())
                 .setTerm(0)
                 .build();
-        jraft.handleTimeoutNowRequest(request, new RpcRequestClosure(new NoAnswer()));
+        jraft.handleTimeoutNowRequest(request, new RpcRequestClosure(new NoResponse()));
     }
 
     /**
@@ -78,9 +78,9 @@ public final class SelfAddressedRaftRequests {
                     .setPrevLogIndex(index)
                     .setCommittedIndex(index)
                     .build();
-            return jraft.handleAppendEntriesRequest(request, new RpcRequestClosure(new NoAnswer()))
-                            instanceof RpcRequests.AppendEntriesResponse answer
-                    && answer.getSuccess();
+            return jraft.handleAppendEntriesRequest(request, new RpcRequestClosure(new NoResponse()))
+                            instanceof RpcRequests.AppendEntriesResponse response
+                    && response.getSuccess();
         } catch (RuntimeException e) {
             LOG.debug("JRaft did not accept the commit index: it is stopping, or will learn it with the next entry", e);
             return false;
@@ -88,9 +88,9 @@ public final class SelfAddressedRaftRequests {
     }
 
     /** A request context that discards JRaft's response. */
-    private static final class NoAnswer implements RpcContext {
+    private static final class NoResponse implements RpcContext {
         @Override
-        public void sendResponse(Object answer) {
+        public void sendResponse(Object response) {
             // No peer is waiting for this response.
         }
 

@@ -71,12 +71,12 @@ public final class SlowDiskElectionNode extends NodeImpl implements VoteWriteLis
     @Override
     public Message handlePreVoteRequest(RequestVoteRequest request) {
         failover().expireLostLeader();
-        Message answer = super.handlePreVoteRequest(request);
-        return answer instanceof RequestVoteResponse response
-                        && response.getGranted()
+        Message response = super.handlePreVoteRequest(request);
+        return response instanceof RequestVoteResponse vote
+                        && vote.getGranted()
                         && !failover().grants(request)
-                ? response.toBuilder().setGranted(false).build()
-                : answer;
+                ? vote.toBuilder().setGranted(false).build()
+                : response;
     }
 
     @Override

@@ -42,17 +42,17 @@ public final class LatencyMonitor {
             boolean canLead,
             long transferNanos) {}
 
-    private record Answer(long memberId, LatencyReport report, long roundTripMicros) {}
+    private record Response(long memberId, LatencyReport report, long roundTripMicros) {}
 
     /** This member's report, without the parts that depend on the entry in question. */
     private record Published(GuardedLogStorage log, LatencyReport report) {
         LatencyReport about(long index) {
-            LatencyReport.Builder answer = report.toBuilder()
+            LatencyReport.Builder response = report.toBuilder()
                     .setDurableIndex(log.durableIndex())
                     .setCanLead(report.getCanLead() && log.durableIndex() >= index);
-            log.history().syncMicros(index).ifPresent(answer::setSyncMicros);
-            log.history().hangingMicros(System.nanoTime()).ifPresent(answer::setSyncMicros);
-            return answer.build();
+            log.history().syncMicros(index).ifPresent(response::setSyncMicros);
+            log.history().hangingMicros(System.nanoTime()).ifPresent(response::setSyncMicros);
+            return response.build();
         }
     }
 
@@ -78,7 +78,7 @@ public final class LatencyMonitor {
     /** The reports of the last round. Written by the watchdog, read by the threads that hand over leadership. */
     private volatile Map<Long, LatencyReport> newestReports = Map.of();
 
-    private List<CompletableFuture<Optional<Answer>>> answers = List.of();
+    private List<CompletableFuture<Optional<Response>>> responses = List.of();
     private LatencyReport ownReport = LatencyReport.getDefaultInstance();
     private long roundNanos = System.nanoTime();
     private long roundLogBytes;
@@ -148,7 +148,7 @@ public final class LatencyMonitor {
 
     public void tick(Supplier<LocalState> state) {
         long nowNanos = System.nanoTime();
-        if (nowNanos - roundNanos < ROUND_NANOS || !answers.stream().allMatch(CompletableFuture::isDone)) {
+        if (nowNanos - roundNanos < ROUND_NANOS || !responses.stream().allMatch(CompletableFuture::isDone)) {
             return;
         }
         LocalState local = state.get();
@@ -178,10 +178,10 @@ public final class LatencyMonitor {
         Map<Long, LatencyReport> reports = new HashMap<>(Map.of(config.me().memberId(), ownReport));
         Map<Long, Long> roundTrips = new HashMap<>();
         Map<Long, Integer> cpuWaits = new HashMap<>();
-        answers.stream().flatMap(answer -> answer.join().stream()).forEach(answer -> {
-            reports.put(answer.memberId(), answer.report());
-            roundTrips.put(answer.memberId(), answer.roundTripMicros());
-            cpuWaits.put(answer.memberId(), answer.report().getCpuWaitPercent());
+        responses.stream().flatMap(response -> response.join().stream()).forEach(response -> {
+            reports.put(response.memberId(), response.report());
+            roundTrips.put(response.memberId(), response.roundTripMicros());
+            cpuWaits.put(response.memberId(), response.report().getCpuWaitPercent());
         });
         reachableVoters = roundTrips.size();
         newestReports = Map.copyOf(reports);
@@ -216,14 +216,15 @@ public final class LatencyMonitor {
                 .setPadding(PADDING.substring(0, samples.paddingBytes()))
                 .build()
                 .toByteString();
-        answers = local.otherVoters().stream().map(voter -> ask(voter, request)).toList();
+        responses =
+                local.otherVoters().stream().map(voter -> ask(voter, request)).toList();
     }
 
-    private CompletableFuture<Optional<Answer>> ask(long voter, ByteString request) {
+    private CompletableFuture<Optional<Response>> ask(long voter, ByteString request) {
         long sentNanos = System.nanoTime();
         return messenger.call(voter, KIND, request, TIMEOUT).handle((payload, failure) -> {
             long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - sentNanos);
-            return reportIn(payload, failure).map(report -> new Answer(voter, report, micros));
+            return reportIn(payload, failure).map(report -> new Response(voter, report, micros));
         });
     }
 

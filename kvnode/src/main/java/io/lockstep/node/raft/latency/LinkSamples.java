@@ -28,7 +28,7 @@ final class LinkSamples {
 
     private int misses;
 
-    /** Records a round without an answer, and returns whether the samples are outdated. */
+    /** Records a round without a response, and returns whether the samples are outdated. */
     boolean miss() {
         return ++misses >= MAX_MISSES;
     }

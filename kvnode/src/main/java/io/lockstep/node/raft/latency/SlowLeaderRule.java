@@ -24,10 +24,9 @@ import org.jspecify.annotations.Nullable;
  * trip of 150 ms to two members that share a rack. A commit then takes 152 ms, but would take 2 ms if either of those
  * two members were the leader.
  *
- * <p><b>Why leadership does not move back and forth.</b> The estimate uses the better recent measurements of the
- * leader, but the typical measurements of the other voters. In addition, a member that has transferred leadership
- * reports that fact for some minutes, and during that time this rule moves no other leader. The rule also leaves a
- * leader in place for the whole term if an operator has chosen that leader.
+ * <p><b>Why leadership does not move back and forth.</b> The estimate favours the current leader: it counts the
+ * leader's better measurements, but the other voters' typical ones. After a transfer, the rule makes no further transfer
+ * for some minutes. And a leader that an operator has chosen stays for its whole term.
  *
  * <p>This class has no clock or I/O.
  */

@@ -66,7 +66,7 @@ final class LeadershipObserver {
         this.health = new PeerHealth(transport.clientCalls(), context.config().deadPeerTimeout());
         this.callbacks = new CallbackProbe(transport, context.config().deadPeerTimeout(), this::reachesMajorityWithout);
         this.largePackets = new LargePacketProbe(transport, context.config().deadPeerTimeout());
-        transport.calls().handle(PeerHealth.KIND, (from, payload) -> health.answer());
+        transport.calls().handle(PeerHealth.KIND, (from, payload) -> health.respond());
         transport.calls().handle(LOSS_KIND, (from, payload) -> {
             context.view().members().find(from).ifPresent(member -> lossReporters.add(from));
             return CompletableFuture.completedFuture(ByteString.EMPTY);

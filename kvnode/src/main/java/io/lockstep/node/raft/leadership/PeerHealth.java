@@ -32,8 +32,8 @@ final class PeerHealth {
     /** The members with a question in flight. Added by the watchdog, removed by event loops. */
     private final Set<Long> asked = ConcurrentHashMap.newKeySet();
 
-    /** The latest answers, by member id. Written by event loops; read and replaced by the watchdog. */
-    private Map<Long, Health> answers = new ConcurrentHashMap<>();
+    /** The latest responses, by member id. Written by event loops; read and replaced by the watchdog. */
+    private Map<Long, Health> responses = new ConcurrentHashMap<>();
 
     /** Written by the watchdog, read by event loops. */
     private volatile Health own = Health.UNFIT;
@@ -43,7 +43,7 @@ final class PeerHealth {
         this.timeout = timeout;
     }
 
-    CompletableFuture<ByteString> answer() {
+    CompletableFuture<ByteString> respond() {
         return CompletableFuture.completedFuture(Objects.requireNonNull(PAYLOADS.get(own)));
     }
 
@@ -51,9 +51,9 @@ final class PeerHealth {
         own = health;
     }
 
-    /** Returns that member's latest answer since {@link #forget}. */
+    /** Returns that member's latest response since {@link #forget}. */
     Health of(long memberId) {
-        return answers.getOrDefault(memberId, Health.UNFIT);
+        return responses.getOrDefault(memberId, Health.UNFIT);
     }
 
     /**
@@ -61,22 +61,22 @@ final class PeerHealth {
      * stopped asking.
      */
     void forget() {
-        answers = new ConcurrentHashMap<>();
+        responses = new ConcurrentHashMap<>();
     }
 
     /** Returns whether that member responds now, healthy or not. Any thread may call this. */
     CompletableFuture<Boolean> responds(long memberId) {
-        return messenger.call(memberId, KIND, ByteString.EMPTY, timeout).handle((answer, failure) -> failure == null);
+        return messenger.call(memberId, KIND, ByteString.EMPTY, timeout).handle((response, failure) -> failure == null);
     }
 
     void ask(List<Long> others) {
-        Map<Long, Health> latest = answers;
+        Map<Long, Health> latest = responses;
         for (long member : others) {
             if (asked.add(member)) {
-                messenger.call(member, KIND, ByteString.EMPTY, timeout).whenComplete((answer, failure) -> {
+                messenger.call(member, KIND, ByteString.EMPTY, timeout).whenComplete((response, failure) -> {
                     latest.put(
                             member,
-                            failure == null ? PAYLOADS.inverse().getOrDefault(answer, Health.UNFIT) : Health.UNFIT);
+                            failure == null ? PAYLOADS.inverse().getOrDefault(response, Health.UNFIT) : Health.UNFIT);
                     asked.remove(member);
                 });
             }

@@ -56,10 +56,10 @@ public final class CallRouter implements PeerMessenger {
     public CompletableFuture<ByteString> call(long memberId, String kind, ByteString payload, Duration timeout) {
         CompletableFuture<ByteString> result = new CompletableFuture<>();
         Call call = Call.newBuilder().setKind(kind).setPayload(payload).build();
-        PendingRequest answer =
+        PendingRequest response =
                 new PendingRequest(timeout.toMillis(), Runnable::run, (reply, error) -> finish(result, reply, error));
         try {
-            transport.send(memberId, lane, call, answer);
+            transport.send(memberId, lane, call, response);
         } catch (RemotingException e) {
             result.completeExceptionally(new KvException.Failed(KvError.TIMEOUT_CONNECTION_LOST));
         } catch (RuntimeException | Error e) {
@@ -79,8 +79,8 @@ public final class CallRouter implements PeerMessenger {
     }
 
     private static void finish(
-            CompletableFuture<ByteString> result, @Nullable Message answer, @Nullable Throwable error) {
-        if (answer instanceof CallReply reply) {
+            CompletableFuture<ByteString> result, @Nullable Message response, @Nullable Throwable error) {
+        if (response instanceof CallReply reply) {
             if (reply.getOutcome() == Outcome.DONE) {
                 result.complete(reply.getPayload());
             } else {
@@ -104,13 +104,13 @@ public final class CallRouter implements PeerMessenger {
             stream.answer(id, failure(new KvException.Failed(KvError.STOPPED)));
             return;
         }
-        CompletableFuture<ByteString> answer;
+        CompletableFuture<ByteString> response;
         try {
-            answer = handler.handle(stream.from().memberId(), call.getPayload());
+            response = handler.handle(stream.from().memberId(), call.getPayload());
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        answer.handle((payload, error) -> reply(payload, error))
+        response.handle((payload, error) -> reply(payload, error))
                 .thenAccept(reply -> stream.answer(id, reply))
                 .exceptionally(error -> {
                     LOG.error("a call of kind {} could not be answered", call.getKind(), error);

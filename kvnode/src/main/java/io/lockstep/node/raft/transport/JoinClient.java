@@ -44,7 +44,7 @@ public final class JoinClient {
             }
             channel = builder.build();
         } catch (IOException e) {
-            return noAnswer(member, ExceptionMessages.of(e));
+            return noResponse(member, ExceptionMessages.of(e));
         }
         try {
             JoinReply reply = ClientCalls.blockingUnaryCall(
@@ -59,7 +59,7 @@ public final class JoinClient {
                     : reply;
         } catch (StatusRuntimeException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            return isOtherServer(e.getStatus(), cause) ? otherServer(member) : noAnswer(member, describe(cause));
+            return isOtherServer(e.getStatus(), cause) ? otherServer(member) : noResponse(member, describe(cause));
         } finally {
             channel.shutdownNow();
         }
@@ -81,7 +81,7 @@ public final class JoinClient {
                 + " (docs/operate/from-etcd.md)");
     }
 
-    private static JoinReply noAnswer(PeerAddress member, @Nullable String why) {
+    private static JoinReply noResponse(PeerAddress member, @Nullable String why) {
         return tryAgain(member.hostPort() + " does not answer: " + why);
     }
 

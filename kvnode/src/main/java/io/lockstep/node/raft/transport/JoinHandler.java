@@ -38,13 +38,13 @@ final class JoinHandler {
     }
 
     /** Answers one join request. Called on an event loop. */
-    void answer(JoinRequest request, StreamObserver<JoinReply> answer) {
+    void answer(JoinRequest request, StreamObserver<JoinReply> response) {
         Function<JoinRequest, CompletableFuture<JoinReply>> current = handler;
         if (current == null || open.incrementAndGet() > MAX_OPEN) {
             if (current != null) {
                 open.decrementAndGet();
             }
-            finish(answer, later("the member that was asked is not ready"));
+            finish(response, later("the member that was asked is not ready"));
             return;
         }
         CompletableFuture<JoinReply> reply;
@@ -59,23 +59,23 @@ final class JoinHandler {
         }
         reply.whenComplete((done, failure) -> {
             open.decrementAndGet();
-            finish(answer, done == null ? later(String.valueOf(failure)) : done);
+            finish(response, done == null ? later(String.valueOf(failure)) : done);
         });
     }
 
     /** Refuses a request for a reason that may pass, so that the node asks again. */
-    void postpone(StreamObserver<JoinReply> answer, String why) {
-        finish(answer, later(why));
+    void postpone(StreamObserver<JoinReply> response, String why) {
+        finish(response, later(why));
     }
 
     private static JoinReply later(String why) {
         return JoinReply.newBuilder().setRefusal(why).setTryAgain(true).build();
     }
 
-    private void finish(StreamObserver<JoinReply> answer, JoinReply reply) {
+    private void finish(StreamObserver<JoinReply> response, JoinReply reply) {
         try {
-            answer.onNext(reply.toBuilder().setProductVersion(productVersion).build());
-            answer.onCompleted();
+            response.onNext(reply.toBuilder().setProductVersion(productVersion).build());
+            response.onCompleted();
         } catch (RuntimeException e) {
             // The joining node has lost its connection, and will retry.
             LOG.debug("a join could not be answered", e);

@@ -151,7 +151,7 @@ final class OutboundStream {
     }
 
     /** Sends a request, in the order of the calls. If this method throws, nothing was sent. */
-    void send(Message request, PendingRequest answer) throws RemotingException {
+    void send(Message request, PendingRequest response) throws RemotingException {
         if (pending.size() >= maxPending) {
             throw new RemotingException("too many requests in flight: " + maxPending);
         }
@@ -167,7 +167,7 @@ final class OutboundStream {
                 throw new RemotingException("not connected");
             }
             pending.put(
-                    id, new Sent(answer, request instanceof InstallSnapshotRequest, frame.length, System.nanoTime()));
+                    id, new Sent(response, request instanceof InstallSnapshotRequest, frame.length, System.nanoTime()));
             if (!linkFaults.isOpen(peer)) {
                 return; // a simulated partition drops the request: the caller only sees a timeout
             }

@@ -161,12 +161,12 @@ final class PeerLink implements OutboundStream.Owner, LinkConnector.Link {
         return connections.stream(lane);
     }
 
-    void send(Lane lane, Message request, PendingRequest answer) throws RemotingException {
+    void send(Lane lane, Message request, PendingRequest response) throws RemotingException {
         OutboundStream stream = stream(lane);
         if (stream == null) {
             throw new RemotingException("not connected to " + address().hostPort());
         }
-        stream.send(request, answer);
+        stream.send(request, response);
     }
 
     /** Records data from the peer: its entries, or its calls, which may delay its response to a heartbeat. */

@@ -403,12 +403,12 @@ public final class PeerTransport implements AutoCloseable {
         return linksByAddress.get(endpoint);
     }
 
-    void send(long memberId, Lane lane, Message request, PendingRequest answer) throws RemotingException {
+    void send(long memberId, Lane lane, Message request, PendingRequest response) throws RemotingException {
         PeerLink link = linksByMember.get(memberId);
         if (link == null || ownAddress.withholds(request)) {
             throw new RemotingException("no link to member " + Long.toHexString(memberId));
         }
-        link.send(openLane(link, lane), request, answer);
+        link.send(openLane(link, lane), request, response);
     }
 
     void notify(long memberId, Lane lane, Message notice) {
@@ -433,7 +433,7 @@ public final class PeerTransport implements AutoCloseable {
 
     private void tick() {
         try {
-            lookAfterLinks();
+            maintainLinks();
             server.reportData();
         } finally {
             boolean isCalm = linksByMember.values().stream().allMatch(PeerLink::isComplete);
@@ -442,7 +442,7 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    private void lookAfterLinks() {
+    private void maintainLinks() {
         long now = System.nanoTime();
         GroupMembers members = allowlist.members();
         if (!members.equals(linked)) {

@@ -17,7 +17,7 @@ final class PendingRequest {
     /** Receives the outcome of a request: either a response or an error, never both. */
     @FunctionalInterface
     interface Callback {
-        void complete(@Nullable Message answer, @Nullable Throwable error);
+        void complete(@Nullable Message response, @Nullable Throwable error);
     }
 
     private final long timeoutNanos;
@@ -41,19 +41,19 @@ final class PendingRequest {
     }
 
     /** Runs the callback. Never throws: an exception in JRaft's closure must not end an event loop or the timer. */
-    void complete(@Nullable Message answer, @Nullable Throwable error) {
+    void complete(@Nullable Message response, @Nullable Throwable error) {
         try {
-            executor.execute(() -> run(answer, error));
+            executor.execute(() -> run(response, error));
         } catch (RejectedExecutionException e) {
             // JRaft's pools refuse tasks when they are full or shut down, and a lost callback would stop a replicator
             // permanently.
-            run(answer, error);
+            run(response, error);
         }
     }
 
-    private void run(@Nullable Message answer, @Nullable Throwable error) {
+    private void run(@Nullable Message response, @Nullable Throwable error) {
         try {
-            callback.complete(answer, error);
+            callback.complete(response, error);
         } catch (RuntimeException | Error e) {
             LOG.error("a callback of the peer transport failed", e);
         }

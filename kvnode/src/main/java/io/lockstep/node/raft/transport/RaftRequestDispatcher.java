@@ -176,7 +176,7 @@ public final class RaftRequestDispatcher extends RaftService {
         if (!(frame.message() instanceof RpcRequests.AppendEntriesRequest append && beginsWithTheFirstEntry(append))) {
             dispatch(processor, stream, frame);
         } else if (appendFilter.needsSnapshot().getAsBoolean()) {
-            stream.answer(frame.id(), answer(EBUSY, "this member joins with a snapshot"));
+            stream.answer(frame.id(), response(EBUSY, "this member joins with a snapshot"));
         } else {
             dispatch(processor, stream, new Inbound(frame.id(), frame.type(), appendFilter.afterSnapshot(append)));
         }
@@ -190,14 +190,14 @@ public final class RaftRequestDispatcher extends RaftService {
             } else if (isHeartbeat(append)) {
                 handle(processor, stream, frame);
             } else if (append.getEntriesCount() > 0 && isBacklogFull.test(queuedBytes.get())) {
-                stream.answer(frame.id(), answer(EBUSY, "this member is still applying earlier entries"));
+                stream.answer(frame.id(), response(EBUSY, "this member is still applying earlier entries"));
             } else if (isSmall(append) && queuedBytes.get() == 0 && !waitsForDisk.test(append.getTerm())) {
                 append(processor, stream, frame);
             } else {
                 queue(processor, stream, frame, append);
             }
         } catch (RejectedExecutionException e) {
-            stream.answer(frame.id(), answer(EBUSY, "too many requests at once"));
+            stream.answer(frame.id(), response(EBUSY, "too many requests at once"));
         }
     }
 
@@ -291,10 +291,10 @@ public final class RaftRequestDispatcher extends RaftService {
     }
 
     static RpcRequests.ErrorResponse error(String text) {
-        return answer(EINTERNAL, text);
+        return response(EINTERNAL, text);
     }
 
-    private static RpcRequests.ErrorResponse answer(int code, String text) {
+    private static RpcRequests.ErrorResponse response(int code, String text) {
         return RpcRequests.ErrorResponse.newBuilder()
                 .setErrorCode(code)
                 .setErrorMsg(text)
@@ -309,8 +309,8 @@ public final class RaftRequestDispatcher extends RaftService {
 
     private record Context(InboundStream stream, long id) implements RpcContext {
         @Override
-        public void sendResponse(Object answer) {
-            stream.answer(id, (Message) answer);
+        public void sendResponse(Object response) {
+            stream.answer(id, (Message) response);
         }
 
         @Override

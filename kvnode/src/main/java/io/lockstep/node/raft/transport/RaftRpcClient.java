@@ -141,12 +141,12 @@ final class RaftRpcClient implements RpcClient {
                     ? Objects.requireNonNull(transport).firstLoop()
                     : executor;
         }
-        PendingRequest answer = new PendingRequest(
+        PendingRequest response = new PendingRequest(
                 message instanceof RpcRequests.RequestVoteRequest ? VOTE_TIMEOUTS * timeoutMillis : timeoutMillis,
                 executor == null ? Runnable::run : executor,
                 link.progress().observe(message, done));
         try {
-            link.send(lane, message, answer);
+            link.send(lane, message, response);
         } catch (RemotingException e) {
             link.progress().notSent(message);
             throw e;
@@ -160,56 +160,56 @@ final class RaftRpcClient implements RpcClient {
      */
     private static PendingRequest.Callback offLoopIfDeposed(
             PendingRequest.Callback callback, long term, PeerLink link, Executor workers) {
-        return (answer, error) -> {
-            if (answer instanceof RpcRequests.AppendEntriesResponse response && response.getTerm() > term) {
+        return (response, error) -> {
+            if (response instanceof RpcRequests.AppendEntriesResponse appended && appended.getTerm() > term) {
                 OutboundStream entries = link.stream(Lane.APPEND);
                 if (entries != null) {
                     entries.discardBacklog("the term has ended");
                 }
                 try {
-                    workers.execute(() -> callback.complete(answer, error));
+                    workers.execute(() -> callback.complete(response, error));
                 } catch (RejectedExecutionException busyOrClosing) {
-                    callback.complete(answer, error);
+                    callback.complete(response, error);
                 }
             } else {
-                callback.complete(answer, error);
+                callback.complete(response, error);
             }
         };
     }
 
     private static PendingRequest.Callback reportedTo(CongestionRule rule, PendingRequest.Callback callback) {
-        return (answer, error) -> {
-            if (answer != null) {
+        return (response, error) -> {
+            if (response != null) {
                 rule.onHeartbeat(System.nanoTime());
             }
-            callback.complete(answer, error);
+            callback.complete(response, error);
         };
     }
 
     private static PendingRequest.Callback timed(PendingRequest.Callback callback, PeerMetrics metrics) {
         long sentNanos = System.nanoTime();
-        return (answer, error) -> {
-            if (answer != null) {
+        return (response, error) -> {
+            if (response != null) {
                 metrics.roundTrip(System.nanoTime() - sentNanos);
             }
-            callback.complete(answer, error);
+            callback.complete(response, error);
         };
     }
 
     @Override
     public Object invokeSync(Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
             throws InterruptedException, RemotingException {
-        CompletableFuture<Object> answer = new CompletableFuture<>();
+        CompletableFuture<Object> response = new CompletableFuture<>();
         InvokeCallback callback = (result, error) -> {
             if (error == null) {
-                answer.complete(result);
+                response.complete(result);
             } else {
-                answer.completeExceptionally(error);
+                response.completeExceptionally(error);
             }
         };
         invokeAsync(endpoint, request, context, callback, timeoutMillis);
         try {
-            return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
+            return response.get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new InvokeTimeoutException(e);
         } catch (ExecutionException e) {

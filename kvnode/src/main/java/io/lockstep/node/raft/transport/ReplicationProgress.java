@@ -56,12 +56,12 @@ public final class ReplicationProgress {
             lastSentNanos = System.nanoTime();
             installing.incrementAndGet();
             Match last = new Match(install.getTerm(), install.getMeta().getLastIncludedIndex());
-            return (answer, error) -> {
+            return (response, error) -> {
                 lastSentNanos = System.nanoTime();
                 // Record the match first: a peer with no entries and no snapshot in flight would be offered another.
-                note(answer, last);
+                note(response, last);
                 installing.decrementAndGet();
-                callback.complete(answer, error);
+                callback.complete(response, error);
             };
         }
         if (request instanceof RpcRequests.AppendEntriesRequest append && !RaftRequestDispatcher.isHeartbeat(append)) {
@@ -69,11 +69,11 @@ public final class ReplicationProgress {
             lastSentNanos = sentNanos;
             Match last = new Match(append.getTerm(), append.getPrevLogIndex() + append.getEntriesCount());
             boolean coversCommitted = last.index >= append.getCommittedIndex();
-            return (answer, error) -> {
-                if (note(answer, last) && coversCommitted) {
+            return (response, error) -> {
+                if (note(response, last) && coversCommitted) {
                     currentAtNanos = sentNanos;
                 }
-                callback.complete(answer, error);
+                callback.complete(response, error);
             };
         }
         return callback;
@@ -87,9 +87,9 @@ public final class ReplicationProgress {
     }
 
     /** Records a response, and returns whether it is a success. */
-    private synchronized boolean note(@Nullable Message answer, Match last) {
-        boolean has = (answer instanceof RpcRequests.AppendEntriesResponse append && append.getSuccess())
-                || (answer instanceof RpcRequests.InstallSnapshotResponse install && install.getSuccess());
+    private synchronized boolean note(@Nullable Message response, Match last) {
+        boolean has = (response instanceof RpcRequests.AppendEntriesResponse append && append.getSuccess())
+                || (response instanceof RpcRequests.InstallSnapshotResponse install && install.getSuccess());
         if (has) {
             matched = matched.and(last);
         }

@@ -1,7 +1,9 @@
 package io.lockstep.node.rpc.access;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.lockstep.api.AuthenticateRequest;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ErrorMapping;
@@ -30,6 +32,12 @@ public final class SecurityEventReporter {
     private static final Set<String> DENIALS =
             Authorization.REJECTIONS.stream().map(KvError::text).collect(Collectors.toUnmodifiableSet());
 
+    /** The Java client checks for a leader with this request, even before it logs in. A denial serves it as well. */
+    private static final RangeRequest LEADER_PROBE = RangeRequest.newBuilder()
+            .setKey(ByteString.copyFrom(new byte[1]))
+            .setCountOnly(true)
+            .build();
+
     private final Authorization authorization;
     private final ReadViewProvider views;
     private final SecurityLog log;
@@ -47,21 +55,30 @@ public final class SecurityEventReporter {
 
     private <Q extends Message, R> RpcDefinition observedUnary(UnaryRpc<Q, R> rpc) {
         UnaryRpc.Handler<Q, R> handler = (request, call) -> {
-            CompletableFuture<R> answer = rpc.handle(request, call);
-            answer.whenComplete((response, failure) -> {
+            CompletableFuture<R> outcome = rpc.handle(request, call);
+            outcome.whenComplete((response, failure) -> {
                 if (request instanceof AuthenticateRequest logIn) {
                     onLogIn(logIn.getName(), call, failure);
                 } else if (failure != null) {
-                    onFailure(rpc.name(), call, failure);
+                    if (!isOrdinaryProbe(request, failure)) {
+                        onFailure(rpc.name(), call, failure);
+                    }
                 } else if (response instanceof BatchResponse batch) {
                     batch.getResultsList()
                             .forEach(write -> onError(
                                     rpc.name(), call, write.getRejected().getText()));
                 }
             });
-            return answer;
+            return outcome;
         };
         return new UnaryRpc<>(rpc.method(), rpc.access(), rpc.json(), handler, rpc.mayAnswerInPieces());
+    }
+
+    /** A probe with an invalid token is not ordinary, or it could be used to try out tokens unseen. */
+    private static boolean isOrdinaryProbe(Message request, Throwable failure) {
+        return request.equals(LEADER_PROBE)
+                && (KvError.PERMISSION_DENIED.text().equals(text(failure))
+                        || KvError.USER_EMPTY.text().equals(text(failure)));
     }
 
     private <Q extends Message, R extends Message> RpcDefinition observedStream(StreamRpc<Q, R> rpc) {

@@ -55,7 +55,7 @@ public final class HealthService {
         if (!request.getService().equals(WHOLE_MEMBER)) {
             throw new KvException.Rejected(KvError.SERVICE_UNKNOWN);
         }
-        return CompletableFuture.completedFuture(answer(current()));
+        return CompletableFuture.completedFuture(response(current()));
     }
 
     private ServingStatus current() {
@@ -73,7 +73,7 @@ public final class HealthService {
                         && (alarm.getMemberID() == memberId || alarm.getMemberID() == 0));
     }
 
-    private static HealthCheckResponse answer(ServingStatus status) {
+    private static HealthCheckResponse response(ServingStatus status) {
         return HealthCheckResponse.newBuilder().setStatus(status).build();
     }
 
@@ -104,7 +104,7 @@ public final class HealthService {
                 report();
             } else {
                 // The stream stays open: the protocol allows an unknown service to appear later.
-                call.send(answer(ServingStatus.SERVICE_UNKNOWN));
+                call.send(response(ServingStatus.SERVICE_UNKNOWN));
             }
             return StreamRpc.DONE;
         }
@@ -113,7 +113,7 @@ public final class HealthService {
             ServingStatus now = current();
             if (now != sent && call.isReady()) {
                 sent = now;
-                call.send(answer(now));
+                call.send(response(now));
             }
         }
 

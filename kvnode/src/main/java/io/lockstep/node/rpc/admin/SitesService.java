@@ -178,9 +178,9 @@ public final class SitesService {
     private CompletableFuture<SiteUsersResponse> users(SiteUsersRequest request, RpcCall call) {
         return reads.ofCluster(call, ReadExecutor.Cost.SCAN, (view, header) -> {
             SiteUsers users = view.permissions().all();
-            SiteUsersResponse.Builder answer = SiteUsersResponse.newBuilder().setHeader(header);
+            SiteUsersResponse.Builder response = SiteUsersResponse.newBuilder().setHeader(header);
             boolean isUpToDate = request.getKnownDigest().equals(SourceUserCopier.digest(users));
-            return (isUpToDate ? answer : answer.setUsers(users)).build();
+            return (isUpToDate ? response : response.setUsers(users)).build();
         });
     }
 

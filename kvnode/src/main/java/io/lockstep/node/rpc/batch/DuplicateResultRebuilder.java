@@ -95,21 +95,21 @@ public final class DuplicateResultRebuilder {
     private void txn(TxnRequest txn, TxnResponse.Builder response) {
         response.setSucceeded(fact() != 0);
         for (RequestOp step : response.getSucceeded() ? txn.getSuccessList() : txn.getFailureList()) {
-            ResponseOp.Builder answer = response.addResponsesBuilder();
+            ResponseOp.Builder result = response.addResponsesBuilder();
             switch (step.getRequestCase()) {
                 case REQUEST_RANGE ->
-                    date(range(step.getRequestRange(), answer.getResponseRangeBuilder())
+                    date(range(step.getRequestRange(), result.getResponseRangeBuilder())
                             .getHeaderBuilder());
                 case REQUEST_PUT ->
-                    date(put(step.getRequestPut(), answer.getResponsePutBuilder())
+                    date(put(step.getRequestPut(), result.getResponsePutBuilder())
                             .getHeaderBuilder());
                 case REQUEST_DELETE_RANGE ->
-                    date(delete(step.getRequestDeleteRange(), answer.getResponseDeleteRangeBuilder())
+                    date(delete(step.getRequestDeleteRange(), result.getResponseDeleteRangeBuilder())
                             .getHeaderBuilder());
                 case REQUEST_TXN, REQUEST_NOT_SET ->
                     txn(
                             step.getRequestTxn(),
-                            answer.getResponseTxnBuilder().setHeader(ResponseHeader.getDefaultInstance()));
+                            result.getResponseTxnBuilder().setHeader(ResponseHeader.getDefaultInstance()));
             }
         }
     }

@@ -170,12 +170,12 @@ public final class NumberedWriteService {
                 .setId(RequestIdCodec.parse(id))
                 .addWrites(write)
                 .build();
-        return batch(one, call).thenApply(answer -> {
-            call.numbered(answer.getRepeated());
+        return batch(one, call).thenApply(batched -> {
+            call.numbered(batched.getRepeated());
             @SuppressWarnings("unchecked") // Each request has one response type.
-            R response = (R) BatchMessages.response(answer.getResults(0), answer.getHeader());
+            R response = (R) BatchMessages.response(batched.getResults(0), batched.getHeader());
             if (response == null) {
-                throw new ErrorMapping.StoredWriteError(BatchMessages.error(answer.getResults(0)));
+                throw new ErrorMapping.StoredWriteError(BatchMessages.error(batched.getResults(0)));
             }
             return response;
         });

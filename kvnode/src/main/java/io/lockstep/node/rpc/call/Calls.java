@@ -47,7 +47,7 @@ public final class Calls {
         openStreams = new OpenStreamTracker(node, limits);
         checks = new CallAdmissionChecks(node, openStreams::isElectionOverdue);
         memory = new ResponseMemory(
-                limits.reads().budgetOf(limits.calls().maxAnswerBytes()),
+                limits.reads().budgetOf(limits.calls().maxResponseBytes()),
                 node.admission(),
                 slowClients,
                 node.spooler()::waitingForSpace);

@@ -68,19 +68,19 @@ final class NodeStatusMetrics {
         metrics.gauge("lockstep_open_streams", "Streams of clients that are open.", openStreams::open);
         metrics.gauge(
                 "lockstep_held_answer_bytes",
-                "Size of the answers in memory that clients have not read yet.",
+                "Size of the responses in memory that clients have not read yet.",
                 memory::heldBytes);
         metrics.gauge(
                 "lockstep_long_answer_bytes",
-                "Size of the long answers on disk that clients have not read yet.",
+                "Size of the long responses on disk that clients have not read yet.",
                 () -> services.spooler().bytes());
         metrics.gauge(
                 "lockstep_long_answers_waiting",
-                "Calls that wait for their long answer to be written to disk.",
+                "Calls that wait for their long response to be written to disk.",
                 () -> services.spooler().waiting());
         metrics.counter(
                 "lockstep_unread_answers_given_up_total",
-                "Answers that were dropped because their clients did not read them in time.",
+                "Responses that were dropped because their clients did not read them in time.",
                 () -> services.admission().dropCount(DropReason.UNREAD_RESPONSE));
         label(
                 registry,

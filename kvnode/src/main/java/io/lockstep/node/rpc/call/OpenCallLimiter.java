@@ -15,7 +15,7 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the calls that this node is serving, from the first byte of the request to the last byte of the answer. There is
+ * Limits the calls that this node is serving, from the first byte of the request to the last byte of the response. There is
  * no queue, because a waiting call is an open one. The first half of the limit needs neither a lock nor the caller's name.
  * The second half has shares, which keep space for other clients. Any thread may call.
  */

@@ -97,7 +97,7 @@ public final class OpenStreamTracker {
     }
 
     /**
-     * Returns how many bytes of answers a new stream may buffer for its client. The more streams there are, the fewer
+     * Returns how many bytes of responses a new stream may buffer for its client. The more streams there are, the fewer
      * bytes each gets, since many clients may read nothing.
      */
     public int bytesForAnother() {

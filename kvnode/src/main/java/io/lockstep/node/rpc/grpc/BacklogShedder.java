@@ -64,6 +64,6 @@ final class BacklogShedder {
 
     /** Returns false if the ping is gRPC's. */
     boolean onPingAck(long payload) {
-        return backlog.onAnswer(payload);
+        return backlog.onResponse(payload);
     }
 }

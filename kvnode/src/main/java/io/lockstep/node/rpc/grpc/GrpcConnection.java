@@ -45,7 +45,7 @@ final class GrpcConnection {
     private final Caller caller;
     private final Http2Connection.PropertyKey owners;
     private final WriteCoalescingHandler writes;
-    private int largeAnswers;
+    private int largeResponses;
     private int startingStream;
     private int cancelledStream;
     private boolean flushScheduled;
@@ -180,14 +180,14 @@ final class GrpcConnection {
     }
 
     /**
-     * Writes a whole answer with the next flush. Until it is sent, one system call may take more than netty's usual 64 KiB.
-     * That needs no more memory, since the answer has its buffer already.
+     * Writes a whole response with the next flush. Until it is sent, one system call may take more than netty's usual 64 KiB.
+     * That needs no more memory, since the response has its buffer already.
      */
-    void writeLarge(int stream, ByteBuf answer) {
-        largeAnswers++;
+    void writeLarge(int stream, ByteBuf response) {
+        largeResponses++;
         channel.config().setWriteBufferWaterMark(WHILE_LARGE);
-        write(stream, answer, false).addListener(sent -> {
-            if (--largeAnswers == 0) {
+        write(stream, response, false).addListener(sent -> {
+            if (--largeResponses == 0) {
                 channel.config().setWriteBufferWaterMark(WriteBufferWaterMark.DEFAULT);
             }
         });
@@ -201,7 +201,7 @@ final class GrpcConnection {
         }
     }
 
-    /** Writes a whole answer of at most {@link SmallResponseWriter#MAX_BYTES} with the next flush. */
+    /** Writes a whole response of at most {@link SmallResponseWriter#MAX_BYTES} with the next flush. */
     void writeSmall(Http2Stream stream, byte[] message, Http2Headers trailers) {
         handler.encoder()
                 .flowController()
@@ -213,7 +213,7 @@ final class GrpcConnection {
         channel.flush();
     }
 
-    /** Flushes after the event loop's current work, so that the answers from that work share a packet. */
+    /** Flushes after the event loop's current work, so that the responses from that work share a packet. */
     void flushSoon() {
         if (!flushScheduled) {
             flushScheduled = true;

@@ -14,11 +14,11 @@ import io.netty.handler.codec.http2.Http2Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the headers, the message and the trailers of an answer as one buffer. Netty's encoder would use six buffers
+ * Writes the headers, the message and the trailers of a response as one buffer. Netty's encoder would use six buffers
  * and as many promises. Netty still compresses the headers, and its flow control still decides when to write how much.
  */
 final class SmallResponseWriter implements FlowControlled {
-    /** The largest answer that is written this way. Every HTTP/2 client accepts frames of this size. */
+    /** The largest response that is written this way. Every HTTP/2 client accepts frames of this size. */
     static final int MAX_BYTES = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
 
     /** The initial buffer space for three frame headers and the usual HTTP headers. The buffer grows if it has to. */
@@ -64,7 +64,7 @@ final class SmallResponseWriter implements FlowControlled {
             }
         } catch (Http2Exception tooLargeForTheClient) {
             // Close the connection. The header compression may have recorded headers that the client will never see, so
-            // the client could not decode later answers.
+            // the client could not decode later responses.
             frames.release();
             return ctx.close();
         }

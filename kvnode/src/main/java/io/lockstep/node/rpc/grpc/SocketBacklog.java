@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * their client has given up, while its newer calls and its keep-alives wait behind them.
  *
  * <p><b>Rule.</b> While the connection fills its turns of the event loop with calls, the member pings the client. A call that is read
- * before the answer to a ping was sent before that ping arrived, and so is about as old as the ping, or older. It is refused
+ * before the response to a ping was sent before that ping arrived, and so is about as old as the ping, or older. It is refused
  * once it has expired. In a deep backlog half of its timeout is enough, so that its client learns of that in time. If even refusing is too slow, and the
  * calls have long expired, the connection is closed. That discards the backlog, and the client can renew its leases again.
  *
@@ -121,14 +121,14 @@ final class SocketBacklog {
         return OptionalLong.of(payload);
     }
 
-    /** Without a backlog, a missing answer only shows that the client or the link to it is slow. */
+    /** Without a backlog, a missing response only shows that the client or the link to it is slow. */
     private void onDrained(long nowNanos) {
         unanswered.clear();
         nextPingNanos = nowNanos + PING_INTERVAL_NANOS;
     }
 
     /** Returns false if the ping is gRPC's. */
-    boolean onAnswer(long payload) {
+    boolean onResponse(long payload) {
         boolean isOwn = payload >>> Integer.SIZE == MARK;
         unanswered.removeIf(ping -> isOwn && ping.payload() <= payload);
         return isOwn;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the small writes of a connection into one buffer, which it passes on at the next flush. HTTP/2 writes one
- * answer as four or more buffers of a few bytes. Queueing each of them, and having the kernel collect them, costs more
+ * response as four or more buffers of a few bytes. Queueing each of them, and having the kernel collect them, costs more
  * than the copy.
  *
  * <p>Writes keep their order, and a write completes when its bytes have reached the socket. Runs on the connection's

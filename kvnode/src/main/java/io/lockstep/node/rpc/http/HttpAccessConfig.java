@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param origins the origins whose pages may send requests (CORS); if empty, no page may
  * @param hosts the host names that are accepted without TLS, as a defence against DNS rebinding; if empty, all are
  * @param gateway whether the API is served as JSON
- * @param strictJson whether JSON answers omit the fields that Lockstep adds to etcd's messages
+ * @param strictJson whether JSON responses omit the fields that Lockstep adds to etcd's messages
  */
 public record HttpAccessConfig(List<String> origins, List<String> hosts, boolean gateway, boolean strictJson) {
     public static final HttpAccessConfig DEFAULT = new HttpAccessConfig(List.of(), List.of(), true, false);

@@ -75,7 +75,7 @@ public final class HttpEntrance {
         new CallbackMetrics(services.metrics())
                 .gauge(
                         "lockstep_http_held_bytes",
-                        "Size of the incomplete requests and unread answers of HTTP/1 clients.",
+                        "Size of the incomplete requests and unread responses of HTTP/1 clients.",
                         this::heldBytes);
         ended = Counter.builder()
                 .name("lockstep_http_ended_connections_total")

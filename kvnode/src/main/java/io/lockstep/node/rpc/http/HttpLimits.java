@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param maxRequestLineBytes a longer request line is answered with 414
  * @param maxHeaderBytes longer headers are answered with 431
  * @param maxBodyBytes a longer body is answered with 413
- * @param maxHeldBytes the size of incomplete requests and unread answers on all connections; above it, the slowest are
+ * @param maxHeldBytes the size of incomplete requests and unread responses on all connections; above it, the slowest are
  *     closed
  */
 public record HttpLimits(

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Leaves a large body in its socket until there is memory for it. If all bodies of a herd were read at once, none would be
  * complete when {@link SlowClients} has to close connections. Hosts take turns, because the user is not known yet.
  *
- * <p>A turn ends with the answer, or earlier if the request stalls or takes long. Such a request continues, but delays
+ * <p>A turn ends with the response, or earlier if the request stalls or takes long. Such a request continues, but delays
  * nobody, and only the limit on all JSON memory bounds it. Runs on the connection's event loop.
  */
 final class LargeBodyPacer {

@@ -36,7 +36,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import java.util.Map;
 
 /**
- * Serves one stream over a WebSocket, whose messages are the requests and answers. This lets browsers watch, since they
+ * Serves one stream over a WebSocket, whose messages are the requests and responses. This lets browsers watch, since they
  * can't stream a request body. Runs on the connection's event loop.
  */
 final class WebSocketLink extends ConnectionLink {

@@ -49,8 +49,8 @@ public final class AckLevelWriter {
         }
     }
 
-    /** The size of an answer that was not built is unknown, so this allows for one value of the largest default size. */
-    private static final int REPEATED_ANSWER_BYTES = 3 << 19;
+    /** The size of a response that was not built is unknown, so this allows for one value of the largest default size. */
+    private static final int REPEATED_RESPONSE_BYTES = 3 << 19;
 
     private final LargeRequestLimiter repeatedTxns;
     private final NodeServices services;
@@ -146,7 +146,7 @@ public final class AckLevelWriter {
             return CompletableFuture.completedFuture(first);
         }
         return repeatedTxns.during(
-                call, () -> call.awaitMemory(REPEATED_ANSWER_BYTES).thenCompose(reserved -> apply(command, call)));
+                call, () -> call.awaitMemory(REPEATED_RESPONSE_BYTES).thenCompose(reserved -> apply(command, call)));
     }
 
     private CompletableFuture<CommandResult> apply(Command.Builder command, RpcCall call) {

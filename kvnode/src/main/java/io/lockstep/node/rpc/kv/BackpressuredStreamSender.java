@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * few responses per task, so that a long stream shares the pool with other work, and a slow client holds no thread.
  */
 public final class BackpressuredStreamSender<R extends Message> {
-    /** Produces the answers. Only one thread calls at a time. */
+    /** Produces the responses. Only one thread calls at a time. */
     public interface Source<R> {
-        /** Returns the next answer, or null at the end. */
+        /** Returns the next response, or null at the end. */
         @Nullable
         R next() throws IOException;
 
@@ -27,21 +27,21 @@ public final class BackpressuredStreamSender<R extends Message> {
 
     private final StreamCall<R> call;
     private final Executor readPool;
-    private final int answersPerTurn;
+    private final int responsesPerTurn;
 
-    /** Guarded by this, as are the fields below: an event loop signals while the read pool produces answers. */
+    /** Guarded by this, as are the fields below: an event loop signals while the read pool produces responses. */
     private @Nullable Source<R> source;
 
     private boolean reading;
-    /** Whether the client has become ready for more answers since the current sending task began. */
+    /** Whether the client has become ready for more responses since the current sending task began. */
     private boolean asked;
 
     private boolean over;
 
-    public BackpressuredStreamSender(StreamCall<R> call, Executor readPool, int answersPerTurn) {
+    public BackpressuredStreamSender(StreamCall<R> call, Executor readPool, int responsesPerTurn) {
         this.call = call;
         this.readPool = readPool;
-        this.answersPerTurn = answersPerTurn;
+        this.responsesPerTurn = responsesPerTurn;
         call.whenOver(this::onEnd);
     }
 
@@ -111,7 +111,7 @@ public final class BackpressuredStreamSender<R extends Message> {
         }
     }
 
-    /** Sends a few answers, and returns whether the next sending task should start at once. */
+    /** Sends a few responses, and returns whether the next sending task should start at once. */
     private boolean sendSome() throws IOException {
         Source<R> from;
         synchronized (this) {
@@ -121,16 +121,16 @@ public final class BackpressuredStreamSender<R extends Message> {
         if (from == null) {
             return false;
         }
-        for (int sent = 0; sent < answersPerTurn; sent++) {
+        for (int sent = 0; sent < responsesPerTurn; sent++) {
             if (!call.isReady() || call.isOver()) {
                 return false;
             }
-            R answer = from.next();
-            if (answer == null) {
+            R response = from.next();
+            if (response == null) {
                 call.end();
                 return false;
             }
-            call.send(answer);
+            call.send(response);
         }
         return true;
     }

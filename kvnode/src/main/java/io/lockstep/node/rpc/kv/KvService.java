@@ -127,8 +127,8 @@ public final class KvService {
 
     private record TxnRead(TxnRequest request) implements ReadExecutor.SharedBody<TxnResponse> {
         @Override
-        public TxnResponse withHeader(TxnResponse answer, ResponseHeader header) {
-            return answer.toBuilder().setHeader(header).build();
+        public TxnResponse withHeader(TxnResponse response, ResponseHeader header) {
+            return response.toBuilder().setHeader(header).build();
         }
 
         @Override
@@ -190,10 +190,10 @@ public final class KvService {
     }
 
     private CompletableFuture<TxnResponse> readTxn(TxnRequest request, RpcCall call) {
-        CompletableFuture<TxnResponse> answer = reads.read(
+        CompletableFuture<TxnResponse> outcome = reads.read(
                 call, ReadConsistency.of(request, call.consistency()), ReadExecutor.Cost.SCAN, new TxnRead(request));
-        answer.thenAccept(response -> count(request, response));
-        return answer;
+        outcome.thenAccept(response -> count(request, response));
+        return outcome;
     }
 
     /** @param response null if it went through a file. Its branches are unknown then, and it counts as one range */
@@ -208,13 +208,13 @@ public final class KvService {
     private CompletableFuture<CompactionResponse> compact(CompactionRequest request, RpcCall call) {
         return writes.submit(Command.newBuilder().setCompaction(request), Ack.ACK_QUORUM, call)
                 .thenCompose(done -> {
-                    CompactionResponse answer = done.responseOr(CompactionResponse.getDefaultInstance()).toBuilder()
+                    CompactionResponse response = done.responseOr(CompactionResponse.getDefaultInstance()).toBuilder()
                             .setHeader(done.header())
                             .build();
                     CompletableFuture<Void> removed = request.getPhysical()
                             ? log.compactedOnDisk(request.getRevision())
                             : CompletableFuture.completedFuture(null);
-                    return removed.thenApply(onDisk -> answer);
+                    return removed.thenApply(onDisk -> response);
                 });
     }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of keep-alives. Each is answered once its renewal is applied. So an answer with a TTL proves that the
+ * One stream of keep-alives. Each is answered once its renewal is applied. So a response with a TTL proves that the
  * lease existed at that point of the log, and a lease that was revoked earlier gets the TTL 0 (etcd #20616). A failed
  * renewal, for example after the loss of the leader, ends the stream; the client can safely repeat it.
  *

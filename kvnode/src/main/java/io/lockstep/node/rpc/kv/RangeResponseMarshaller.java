@@ -15,14 +15,14 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Serialises a range's answer by copying the stored bytes, without parsing or building any KeyValue. */
+/** Serialises a range's response by copying the stored bytes, without parsing or building any KeyValue. */
 final class RangeResponseMarshaller implements Marshaller<EncodedRangeResponse> {
     /** Small, because only a value that exceeds the buffer reaches the target without passing through it. */
     private static final int BUFFER_BYTES = 1024;
 
     @Override
     public InputStream stream(EncodedRangeResponse response) {
-        return new AnswerStream(response);
+        return new ResponseStream(response);
     }
 
     @Override
@@ -30,16 +30,16 @@ final class RangeResponseMarshaller implements Marshaller<EncodedRangeResponse> 
         throw new UnsupportedOperationException("this marshaller can only write responses, not parse them");
     }
 
-    /** The stream of an answer. gRPC asks for its length, and then drains it straight into its own buffers. */
-    private static final class AnswerStream extends InputStream implements Drainable, KnownLength {
+    /** The stream of a response. gRPC asks for its length, and then drains it straight into its own buffers. */
+    private static final class ResponseStream extends InputStream implements Drainable, KnownLength {
         private final EncodedRangeResponse response;
         private final int sizeBytes;
         private boolean drained;
 
-        /** The serialised answer. Built only for a reader that does not consume the whole answer in one call. */
+        /** The serialised response. Built only for a reader that does not consume the whole response in one call. */
         private @Nullable InputStream copy;
 
-        AnswerStream(EncodedRangeResponse response) {
+        ResponseStream(EncodedRangeResponse response) {
             this.response = response;
             this.sizeBytes = response.sizeBytes();
         }

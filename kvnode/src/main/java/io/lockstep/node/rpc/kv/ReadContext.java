@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
  * The parts that all reads share.
  *
  * @param scans the turns on the read pool
- * @param directScans limits the scans that build their answers in direct memory; further ones use the heap
+ * @param directScans limits the scans that build their responses in direct memory; further ones use the heap
  */
 record ReadContext(
         NodeServices services,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entry to the read path, for all services. {@link ReadTask} decides what a read waits for at each consistency
- * level, and when it fails. {@link ResponseBuilder} then builds the answer.
+ * level, and when it fails. {@link ResponseBuilder} then builds the response.
  */
 public final class ReadExecutor {
     /**
@@ -31,7 +31,7 @@ public final class ReadExecutor {
         SCAN
     }
 
-    /** Reads an answer from a view, and puts the given header into it. Runs again if the answer must wait for memory. */
+    /** Reads a response from a view, and puts the given header into it. Runs again if the response must wait for memory. */
     @FunctionalInterface
     public interface Body<R> {
         R read(ReadView view, ResponseHeader header);
@@ -41,25 +41,25 @@ public final class ReadExecutor {
             return null;
         }
 
-        /** Returns null if the answer needs more than {@code maxBytes} of memory; {@link #write} is then called. */
+        /** Returns null if the response needs more than {@code maxBytes} of memory; {@link #write} is then called. */
         default @Nullable R readWithin(ReadView view, ResponseHeader header, long maxBytes) {
             return read(view, header);
         }
 
-        /** Returns the request if the answer is just its range, and can be built in a {@link PairBuffer}. */
+        /** Returns the request if the response is just its range, and can be built in a {@link PairBuffer}. */
         default @Nullable RangeRequest plainRange() {
             return null;
         }
 
-        /** Writes an answer of any length to the file. */
+        /** Writes a response of any length to the file. */
         default SpilledResponse write(ReadView view, ResponseHeader header, ResponseSpillFile file) {
             throw new UnsupportedOperationException();
         }
     }
 
-    /** A body whose answer depends only on the view, and not on the caller. Equal bodies share their answers. */
+    /** A body whose response depends only on the view, and not on the caller. Equal bodies share their responses. */
     public interface SharedBody<R> extends Body<R> {
-        R withHeader(R answer, ResponseHeader header);
+        R withHeader(R response, ResponseHeader header);
     }
 
     private final LargeRequestLimiter requests;
@@ -104,7 +104,7 @@ public final class ReadExecutor {
     }
 
     /**
-     * Repeats a call's read {@link #ofKeys} once the wait is over. The answer is still linearizable, since the newer
+     * Repeats a call's read {@link #ofKeys} once the wait is over. The response is still linearizable, since the newer
      * view has all that the first one had.
      */
     public <R> CompletableFuture<R> repeatAfter(CompletableFuture<?> wait, RpcCall call, Body<R> body) {

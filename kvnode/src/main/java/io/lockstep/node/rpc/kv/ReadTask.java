@@ -29,10 +29,10 @@ import java.util.concurrent.CompletableFuture;
  *                                                      reaches no leader (NO_LEADER)
  *
  * bounded       nothing if this node can prove the     the bound is not proven, and the linearizable read gets no
- * staleness     bound; otherwise the read becomes      answer, or is forbidden because the request is also
+ * staleness     bound; otherwise the read becomes      response, or is forbidden because the request is also
  *               linearizable                           "serializable" (both STALENESS_NOT_PROVEN)
  *
- * stale         nothing                                never for its age, which the answer reports if it is known
+ * stale         nothing                                never for its age, which the response reports if it is known
  * </pre>
  *
  * <p>A read with both a minimum revision and a bound must meet both. Any read fails if its deadline passes (TIMEOUT), if
@@ -42,7 +42,7 @@ import java.util.concurrent.CompletableFuture;
  * it follows (or fails with SOURCE_UNREACHABLE). A leading site fails the read if another has taken over
  * (SITE_SUPERSEDED), or if its site lease has run out (SITE_UNCONFIRMED).
  *
- * <p>After the wait, the {@link ResponseBuilder} calls {@link #attempt}, and again if the answer needs another thread
+ * <p>After the wait, the {@link ResponseBuilder} calls {@link #attempt}, and again if the response needs another thread
  * or more memory. Each attempt takes the newest view and repeats the checks. One thread at a time runs a read.
  */
 final class ReadTask<R> {
@@ -183,7 +183,7 @@ final class ReadTask<R> {
     private CompletableFuture<R> respond(Result<R> result) {
         if (result instanceof Result.Built<R> built) {
             recordServed(built.ageMillis());
-            return CompletableFuture.completedFuture(built.answer());
+            return CompletableFuture.completedFuture(built.response());
         }
         if (result instanceof Result.AttachedToCall<R> attached) {
             recordServed(attached.ageMillis());

@@ -18,7 +18,7 @@ import io.lockstep.proto.range.RangeChunkingRules;
 
 /**
  * Rejects requests that are invalid by themselves. The checks run in etcd's order, so that a request with several
- * errors gets the same answer as from etcd. The checks don't look at any state.
+ * errors gets the same response as from etcd. The checks don't look at any state.
  */
 public final class RequestValidator {
     /** The deepest nesting of transactions. {@code state.apply.LogEntryDecoder} must be able to parse that depth from the log. */
@@ -79,13 +79,13 @@ public final class RequestValidator {
      * Returns the level at which to acknowledge a write. ACK_ACCEPTED can't return a result. If a request that needs a
      * result asks for that level, it is rejected; if the level comes from the metadata, ACK_QUORUM is used instead.
      *
-     * @param answers whether the caller needs a result of the write
+     * @param responses whether the caller needs a result of the write
      */
-    public Ack ack(Ack asked, boolean answers, ConsistencyHeaders fromMetadata) {
+    public Ack ack(Ack asked, boolean responses, ConsistencyHeaders fromMetadata) {
         refuseIf(asked == Ack.UNRECOGNIZED, KvError.ACK_UNKNOWN);
-        refuseIf(asked == Ack.ACK_ACCEPTED && answers, KvError.ACCEPTED_HAS_NO_ANSWER);
+        refuseIf(asked == Ack.ACK_ACCEPTED && responses, KvError.ACCEPTED_HAS_NO_ANSWER);
         Ack ack = asked != Ack.ACK_UNSET ? asked : fromMetadata.ack();
-        if (ack == Ack.ACK_ACCEPTED && answers) {
+        if (ack == Ack.ACK_ACCEPTED && responses) {
             return Ack.ACK_QUORUM;
         }
         refuseIf(ack == Ack.ACK_ACCEPTED && fromMetadata.minRevision() > 0, KvError.ACCEPTED_IN_SESSION);

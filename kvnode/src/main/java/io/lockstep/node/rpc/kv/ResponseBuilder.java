@@ -20,31 +20,31 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the answer of one read, and chooses the thread and the memory for that. It makes attempts: first in place if
- * the answer may be short, then on the read pool, and at last through a file. If there is no memory for an answer, it
- * drops the answer, waits, and reads again. So a read that waits holds neither a thread nor a view.
+ * Builds the response of one read, and chooses the thread and the memory for that. It makes attempts: first in place if
+ * the response may be short, then on the read pool, and at last through a file. If there is no memory for a response, it
+ * drops the response, waits, and reads again. So a read that waits holds neither a thread nor a view.
  *
  * <p>Each attempt goes through the {@link ReadTask}, which checks a view and passes it to {@link #build}. One thread at a
  * time runs a read.
  */
 final class ResponseBuilder<R> {
-    /** The outcome of one attempt. An age is that of the answer's view, which is older if an equal read built it. */
+    /** The outcome of one attempt. An age is that of the response's view, which is older if an equal read built it. */
     sealed interface Result<R> {
-        /** The answer is a message on the heap. */
-        record Built<R>(R answer, long ageMillis) implements Result<R> {}
+        /** The response is a message on the heap. */
+        record Built<R>(R response, long ageMillis) implements Result<R> {}
 
-        /** The call holds the serialised answer, in direct buffers or in a file. */
+        /** The call holds the serialised response, in direct buffers or in a file. */
         record AttachedToCall<R>(long ageMillis) implements Result<R> {}
 
-        /** The answer is too long for this attempt, or must wait for memory. Another attempt is queued. */
+        /** The response is too long for this attempt, or must wait for memory. Another attempt is queued. */
         record Deferred<R>(CompletableFuture<R> nextAttempt) implements Result<R> {}
     }
 
-    /** How large an answer one attempt at a read may build. A larger answer restarts the read with a higher limit. */
+    /** How large a response one attempt at a read may build. A larger response restarts the read with a higher limit. */
     private enum Extent {
         SHORT,
         IN_BOUNDED_MEMORY,
-        /** No limit but the heap. Used for point reads, and for transports that can't send an answer in pieces. */
+        /** No limit but the heap. Used for point reads, and for transports that can't send a response in pieces. */
         IN_MEMORY,
         ON_DISK
     }
@@ -63,7 +63,7 @@ final class ResponseBuilder<R> {
     /** What {@link SharedReads#sequence} returned before the current attempt took its view. */
     private long sequence;
 
-    /** Null until the read has to wait, and if it can't share its answer. */
+    /** Null until the read has to wait, and if it can't share its response. */
     private SharedReads.@Nullable Member sharing;
 
     /** @param checkAndBuild runs once for each attempt, and calls {@link #build} if the newest view may be read */
@@ -97,7 +97,7 @@ final class ResponseBuilder<R> {
         // The caller gets a copy, because cancelling the stage itself would skip its action.
         return CompletableFuture.completedFuture(rest)
                 .thenCompose(Supplier::get)
-                .whenComplete((answer, failure) -> member.leave())
+                .whenComplete((response, failure) -> member.leave())
                 .copy();
     }
 
@@ -117,7 +117,7 @@ final class ResponseBuilder<R> {
             return checkAndBuild.get();
         } catch (RuntimeException | Error e) {
             if (e instanceof KvException known && known.error() == KvError.TOO_MANY_REQUESTS) {
-                // Other answers are being built on the heap. A file needs none of it.
+                // Other responses are being built on the heap. A file needs none of it.
                 if (limit == Extent.IN_BOUNDED_MEMORY && sharing != null) {
                     return throughFile();
                 }
@@ -127,19 +127,19 @@ final class ResponseBuilder<R> {
         }
     }
 
-    /** Builds the answer from a view that has passed the read's checks, within the limit of the current attempt. */
+    /** Builds the response from a view that has passed the read's checks, within the limit of the current attempt. */
     Result<R> build(ReadView view, StalenessProvider.Proof proof, long ageMillis) {
         if (extent == Extent.ON_DISK) {
             return spool(view, ageMillis);
         }
-        SharedReads.Answer kept = sharing == null ? null : sharing.find(view);
+        SharedReads.Response kept = sharing == null ? null : sharing.find(view);
         if (kept != null && body instanceof ReadExecutor.SharedBody<R> equal) {
             long keptAgeMillis = kept.proof().ageMillis();
             if (consistency.allows(keptAgeMillis)) {
                 return reuse(kept, equal, keptAgeMillis);
             }
         }
-        // Equal reads share an answer on the heap. A lone one saves that copy.
+        // Equal reads share a response on the heap. A lone one saves that copy.
         boolean alone = extent == Extent.IN_BOUNDED_MEMORY && sharing != null && sharing.isAlone();
         RangeRequest plain = alone ? body.plainRange() : null;
         OffHeapResponse direct = call.offHeap();
@@ -157,11 +157,11 @@ final class ResponseBuilder<R> {
     }
 
     private Result<R> readOntoHeap(ReadView view, StalenessProvider.Proof proof, long ageMillis) {
-        R answer = readIfItFits(view, header(view, ageMillis));
+        R response = readIfItFits(view, header(view, ageMillis));
         if (sharing != null && extent != Extent.SHORT) {
-            sharing.offer(new SharedReads.Answer(view, proof, sequence, answer));
+            sharing.offer(new SharedReads.Response(view, proof, sequence, response));
         }
-        return answer == null ? retryWithHigherLimit() : reserveFor(answer, ageMillis);
+        return response == null ? retryWithHigherLimit() : reserveFor(response, ageMillis);
     }
 
     private @Nullable R readIfItFits(ReadView view, ResponseHeader header) {
@@ -196,12 +196,12 @@ final class ResponseBuilder<R> {
     }
 
     /** Continues with the outcome of an equal read. */
-    private Result<R> reuse(SharedReads.Answer kept, ReadExecutor.SharedBody<R> equal, long ageMillis) {
-        @SuppressWarnings("unchecked") // Equal bodies have the same type of answer.
-        R answer = (R) kept.value();
-        return answer == null
+    private Result<R> reuse(SharedReads.Response kept, ReadExecutor.SharedBody<R> equal, long ageMillis) {
+        @SuppressWarnings("unchecked") // Equal bodies have the same type of response.
+        R response = (R) kept.value();
+        return response == null
                 ? retryWithHigherLimit()
-                : reserveFor(equal.withHeader(answer, header(kept.view(), ageMillis)), ageMillis);
+                : reserveFor(equal.withHeader(response, header(kept.view(), ageMillis)), ageMillis);
     }
 
     private Result<R> spool(ReadView view, long ageMillis) {
@@ -217,9 +217,9 @@ final class ResponseBuilder<R> {
         return context.headers().of(view, consistency.path(), ageMillis);
     }
 
-    private Result<R> reserveFor(R answer, long ageMillis) {
-        int bytes = SizedResponse.sizeOf(answer);
-        return call.tryReserve(bytes) ? new Result.Built<>(answer, ageMillis) : awaitMemory(bytes, this::onPool);
+    private Result<R> reserveFor(R response, long ageMillis) {
+        int bytes = SizedResponse.sizeOf(response);
+        return call.tryReserve(bytes) ? new Result.Built<>(response, ageMillis) : awaitMemory(bytes, this::onPool);
     }
 
     private Result<R> retryWithHigherLimit() {

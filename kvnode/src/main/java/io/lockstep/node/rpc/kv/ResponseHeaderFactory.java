@@ -71,9 +71,9 @@ public final class ResponseHeaderFactory {
      * Adds this site's newest timeline, term id ({@code mark}) and auth revision to a watch response. They are current for any watch
      * event, because a view is published before its changes reach a watcher.
      */
-    void addTimeline(WatchResponse.Builder answer) {
+    void addTimeline(WatchResponse.Builder response) {
         SiteRecord site = services.status().site();
-        answer.setTimeline(TimelineLists.newestId(site.getTimelinesList()))
+        response.setTimeline(TimelineLists.newestId(site.getTimelinesList()))
                 .setMark(TermIdLists.newestId(site.getMarksList()))
                 .setAuthRevision(services.status().authRevision());
     }

@@ -10,28 +10,32 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets equal reads that wait at the same time share one answer.
+ * Lets identical reads that wait at the same time share one response, so that a crowd of clients causes only a few scans.
  *
- * <p>A read joins after it has passed its barrier. It may use an answer whose view was taken after it joined, because it
- * could have taken that view itself. It may also use an answer from the view that is still the newest. So a herd
- * needs few scans, even while writes replace the view. An answer is forgotten when the last equal read leaves.
+ * <p>A read joins once this member is up to date enough for it. It may then use a kept response in two cases:
  *
- * <p>The lock is between the threads that queue reads and those of the read pool.
+ * <ul>
+ *   <li>The response comes from a view that was taken after the read joined. The read could have taken that view itself.
+ *   <li>The response comes from the view that is still the newest one.
+ * </ul>
+ *
+ * <p>A response is dropped when the last of the identical reads leaves. The threads that queue reads and the threads of
+ * the read pool share this object, under its lock.
  */
 final class SharedReads {
-    /** The serialised size of all answers that are kept. On the heap, one of short keys takes four times as much. */
+    /** The limit for the serialised size of all kept responses. A response with short keys takes four times that on the heap. */
     static final int MAX_BYTES = Math.max(4 << 20, MemoryPlan.ofThisProcess().reduced(8 << 20));
 
     private static final int OVERHEAD_BYTES = 1 << 10;
 
     /**
-     * An answer and where it is from.
+     * A response, and the view that it was read from.
      *
      * @param view may be closed, so only its metadata can be used
      * @param sequence what {@link SharedReads#sequence} returned before the view was taken
-     * @param value null if the answer is too long for memory
+     * @param value null if the response is too long for memory
      */
-    record Answer(
+    record Response(
             ReadView view,
             StalenessProvider.Proof proof,
             long sequence,
@@ -43,13 +47,13 @@ final class SharedReads {
 
     private final Map<Object, Integer> members = new HashMap<>();
 
-    /** The least recently used comes first. */
-    private final Map<Object, Answer> answers = new LinkedHashMap<>(16, 0.75f, true);
+    /** The least recently used response comes first. */
+    private final Map<Object, Response> responses = new LinkedHashMap<>(16, 0.75f, true);
 
     private long keptBytes;
     private long joins;
 
-    /** @param key equal for reads that have the same answer in the same view */
+    /** @param key equal for reads that have the same response in the same view */
     synchronized Member join(Object key) {
         members.merge(key, 1, Integer::sum);
         return new Member(key, ++joins);
@@ -60,7 +64,7 @@ final class SharedReads {
     }
 
     private void forget(Object key) {
-        Answer old = answers.remove(key);
+        Response old = responses.remove(key);
         keptBytes -= old == null ? 0 : old.bytes();
     }
 
@@ -76,10 +80,10 @@ final class SharedReads {
 
         /** @param newest the view by which the read's permission was checked */
         @Nullable
-        Answer find(ReadView newest) {
-            Answer kept;
+        Response find(ReadView newest) {
+            Response kept;
             synchronized (SharedReads.this) {
-                kept = answers.get(key);
+                kept = responses.get(key);
             }
             return kept != null
                             && (kept.view().equals(newest)
@@ -88,24 +92,24 @@ final class SharedReads {
                     : null;
         }
 
-        /** Whether no equal read could use this one's answer. */
+        /** Returns true if no identical read is waiting, so that keeping the response would be useless. */
         boolean isAlone() {
             synchronized (SharedReads.this) {
                 return members.getOrDefault(key, 0) == 1;
             }
         }
 
-        void offer(Answer answer) {
-            long bytes = answer.bytes();
+        void offer(Response response) {
+            long bytes = response.bytes();
             if (bytes > MAX_BYTES) {
                 return;
             }
             synchronized (SharedReads.this) {
                 forget(key);
-                answers.put(key, answer);
+                responses.put(key, response);
                 keptBytes += bytes;
                 while (keptBytes > MAX_BYTES) {
-                    forget(answers.keySet().iterator().next());
+                    forget(responses.keySet().iterator().next());
                 }
             }
         }

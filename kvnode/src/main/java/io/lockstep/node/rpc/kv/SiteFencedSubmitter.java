@@ -59,7 +59,7 @@ public record SiteFencedSubmitter(
 
     /**
      * Renews leases. Like writes, renewals are refused while another site may have taken over, because a client that
-     * holds a lock relies on the answer.
+     * holds a lock relies on the response.
      */
     public CompletableFuture<CommandResult> renew(Command.Builder command, long deadlineNanos) {
         return leadershipGuard.write(deadlineNanos, () -> proposer.propose(command, deadlineNanos));
@@ -84,10 +84,10 @@ public record SiteFencedSubmitter(
     }
 
     @Override
-    public CompletableFuture<List<Long>> appliedEverywhere(ClientId client, long answerBytes, long deadlineNanos) {
+    public CompletableFuture<List<Long>> appliedEverywhere(ClientId client, long responseBytes, long deadlineNanos) {
         try (ReadView view = state.acquireView()) {
             return ackTracker.await(
-                    view.begunIndex(), others(view), new AckAllTracker.Caller(client, answerBytes, deadlineNanos));
+                    view.begunIndex(), others(view), new AckAllTracker.Caller(client, responseBytes, deadlineNanos));
         }
     }
 

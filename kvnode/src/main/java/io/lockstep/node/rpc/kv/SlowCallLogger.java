@@ -88,10 +88,10 @@ public final class SlowCallLogger {
 
     private <Q extends Message, R> RpcDefinition timedUnary(UnaryRpc<Q, R> rpc) {
         UnaryRpc.Handler<Q, R> handler = (request, call) -> {
-            CompletableFuture<R> answer = rpc.handle(request, call);
-            answer.whenComplete((response, failure) ->
+            CompletableFuture<R> outcome = rpc.handle(request, call);
+            outcome.whenComplete((response, failure) ->
                     judge(rpc, request, call, failure == null ? response : KvException.causeOf(failure)));
-            return answer;
+            return outcome;
         };
         return new UnaryRpc<>(rpc.method(), rpc.access(), rpc.json(), handler, rpc.mayAnswerInPieces());
     }

@@ -95,7 +95,7 @@ public final class WatchService {
                     ? authorization.watch(call.beginRequest(), request.getCreateRequest())
                     : StreamRpc.DONE;
             // A check may wait for this member to catch up. Later requests must not overtake it, because clients match
-            // the answers by their order.
+            // the responses by their order.
             CompletableFuture<CompletableFuture<?>> passedOn = previous.thenCompose(earlier -> permitted)
                     .handle((granted, failure) -> failure == null ? serve(request) : refuse(failure));
             previous = passedOn;
@@ -168,16 +168,16 @@ public final class WatchService {
         }
 
         @Override
-        public void send(WatchResponse.Builder answer, long revision) {
-            call.send(withHeader(answer, revision));
+        public void send(WatchResponse.Builder response, long revision) {
+            call.send(withHeader(response, revision));
         }
 
         @Override
-        public void send(WatchResponse.Builder answer, long revision, SharedEvents events) {
+        public void send(WatchResponse.Builder response, long revision, SharedEvents events) {
             if (backlog() == null) {
-                WatchResponseSink.super.send(answer, revision, events);
+                WatchResponseSink.super.send(response, revision, events);
             } else {
-                call.send(withHeader(answer, revision), events.encoded());
+                call.send(withHeader(response, revision), events.encoded());
             }
         }
 
@@ -191,11 +191,11 @@ public final class WatchService {
             return connection;
         }
 
-        private WatchResponse withHeader(WatchResponse.Builder answer, long revision) {
+        private WatchResponse withHeader(WatchResponse.Builder response, long revision) {
             if (withTimeline) {
-                headers.addTimeline(answer);
+                headers.addTimeline(response);
             }
-            return answer.setHeader(headers.at(revision)).build();
+            return response.setHeader(headers.at(revision)).build();
         }
 
         @Override

@@ -36,7 +36,7 @@ public final class LargeRequestLimiter {
             return CompletableFuture.failedFuture(budget.refuse(call.clientId()));
         }
         CompletableFuture<R> result = CompletableFuture.completedFuture(work).thenCompose(Supplier::get);
-        result.whenComplete((answer, failure) -> memory.release());
+        result.whenComplete((response, failure) -> memory.release());
         return result;
     }
 }

@@ -31,26 +31,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes answers that are too large for memory to files in the data directory, from which they are sent as fast as
- * their clients read. A dedicated thread writes one answer at a time, so that the read pool stays free for other reads.
+ * Writes responses that are too large for memory to files in the data directory, from which they are sent as fast as
+ * their clients read. A dedicated thread writes one response at a time, so that the read pool stays free for other reads.
  */
 public final class LargeResponseSpooler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LargeResponseSpooler.class);
 
     /** The disk's free space is checked each time this many bytes have been written. */
-    private static final long LOOK_BYTES = 16 << 20;
+    private static final long BYTES_PER_SPACE_CHECK = 16 << 20;
 
     private static final long RECHECK_MILLIS = 100;
 
     /**
-     * Limits on the answers that are written to disk.
+     * Limits on the responses that are written to disk.
      *
-     * @param heldBytes an answer above this size is written to disk
+     * @param heldBytes a response above this size is written to disk
      * @param maxWaiting how many calls may wait for the writing thread; further ones are rejected
      * @param maxWait how long such a call may wait for the thread, and then for disk space
-     * @param unreadTimeout how long a client may take to read a short answer; see {@code SlowClients}
+     * @param unreadTimeout how long a client may take to read a short response; see {@code SlowClients}
      * @param maxDiskBytes the total size of all files; at this limit, writing waits until clients have read other
-     *     answers
+     *     responses
      * @param minFreeBytes the disk space that must stay free; more than the threshold at which the node rejects writes
      */
     public record Limits(
@@ -61,7 +61,7 @@ public final class LargeResponseSpooler implements AutoCloseable {
             long maxDiskBytes,
             long minFreeBytes) {
 
-        /** The default disk limit is 4 GiB, because an answer may be 2 GiB long, and a sorted one is written twice. */
+        /** The default disk limit is 4 GiB, because a response may be 2 GiB long, and a sorted one is written twice. */
         public static Limits defaults(long minFreeBytes) {
             return new Limits(
                     ResponseMemoryLimits.MAX_HELD_BYTES,
@@ -78,11 +78,11 @@ public final class LargeResponseSpooler implements AutoCloseable {
     private final ThreadPoolExecutor thread;
     private final FairExecutor turns;
 
-    /** Whose answer lacks disk space. Written by the writing thread, read by the one that drops unread answers. */
+    /** Whose response lacks disk space. Written by the writing thread, read by the one that drops unread responses. */
     private volatile @Nullable ClientId waitingForSpace;
 
     private final AtomicLong made = new AtomicLong();
-    /** The size of all files. Guarded by this: the writing thread adds, and the threads that send answers subtract. */
+    /** The size of all files. Guarded by this: the writing thread adds, and the threads that send responses subtract. */
     private long onDisk;
 
     /** @param directory holds the files; anything left in it is deleted */
@@ -160,7 +160,7 @@ public final class LargeResponseSpooler implements AutoCloseable {
      */
     private final class Growth implements LongConsumer {
         private final RpcCall call;
-        private long lookAgainIn;
+        private long bytesUntilSpaceCheck;
 
         Growth(RpcCall call) {
             this.call = call;
@@ -179,11 +179,11 @@ public final class LargeResponseSpooler implements AutoCloseable {
         }
 
         private void requireFree(long bytes) {
-            lookAgainIn -= bytes;
-            if (lookAgainIn < 0) {
-                lookAgainIn = LOOK_BYTES;
+            bytesUntilSpaceCheck -= bytes;
+            if (bytesUntilSpaceCheck < 0) {
+                bytesUntilSpaceCheck = BYTES_PER_SPACE_CHECK;
                 long free = directory.toFile().getUsableSpace();
-                if (free - LOOK_BYTES - bytes < limits.minFreeBytes()) {
+                if (free - BYTES_PER_SPACE_CHECK - bytes < limits.minFreeBytes()) {
                     throw new KvException.Failed(
                             KvError.ANSWER_NOT_WRITTEN,
                             free + " bytes are free, and " + limits.minFreeBytes()
@@ -230,7 +230,7 @@ public final class LargeResponseSpooler implements AutoCloseable {
         return Optional.ofNullable(waitingForSpace);
     }
 
-    /** Returns the size of all answers that are on disk. */
+    /** Returns the size of all responses that are on disk. */
     public synchronized long bytes() {
         return onDisk;
     }

@@ -18,11 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the next change of each election once, for all its observers. Observers that know the same leader and value
- * share one watch, and one read after that leader is gone. So an election has one observation, unless slow clients lag
- * behind and follow its history.
+ * Finds the next change of an election once, on behalf of all its observers.
  *
- * <p>An observation belongs to no user. Each observer checks its own permission. Any thread may call.
+ * <p>Observers that know the same leader and value share one <i>observation</i>. It consists of one watch, and of one read
+ * that finds the successor if the leader's key is deleted. An election therefore usually has a single observation. It has
+ * more only while slow observers are still working through earlier changes.
+ *
+ * <p>An observation runs without a user, so each observer must check its own permission. Any thread may call this class.
  */
 final class ElectionObservations {
     /**
@@ -37,7 +39,7 @@ final class ElectionObservations {
     private final WatchHub watches;
     private final ResponseHeaderFactory headers;
 
-    /** Guarded by this, as are their observers: event loops, the read pool and the watch thread use them. */
+    /** Event loops, the read pool and the watch thread use this map and the sets of observers, under the lock of this object. */
     private final Map<Known, Observation> running = new HashMap<>();
 
     ElectionObservations(LockWaitQueue queues, WatchHub watches, ResponseHeaderFactory headers) {
@@ -47,8 +49,10 @@ final class ElectionObservations {
     }
 
     /**
-     * Waits for the states that follow a state which held at the revision, and returns them in order. An observer skips
-     * those that are not newer than its own. Cancelling the future ends the wait.
+     * Waits until the election changes, and returns its new states in order. A shared observation may have begun at an
+     * earlier revision, so the caller must skip the states that it already knows. Cancelling the future ends the wait.
+     *
+     * @param revision a revision at which the election was in the known state
      */
     CompletableFuture<List<KeyLookup>> next(Known known, long revision) {
         CompletableFuture<List<KeyLookup>> observer = new CompletableFuture<>();
@@ -87,11 +91,14 @@ final class ElectionObservations {
             }
             CompletableFuture<List<Event>> events = OneShotWatch.next(watches, watch.build());
             call.propagateCancellationTo(events);
-            events.thenCompose(this::changeBy).whenComplete(this::finish);
+            events.thenCompose(this::statesAfter).whenComplete(this::finish);
         }
 
-        /** The first event is about the leader. Its values count until it is deleted, which the next observation finds. */
-        private CompletableFuture<List<KeyLookup>> changeBy(List<Event> events) {
+        /**
+         * Turns events into states of the election. The first event names the leader's key, and each put of that key is a
+         * new state, up to the key's deletion. If the first event is that deletion, a read finds the successor.
+         */
+        private CompletableFuture<List<KeyLookup>> statesAfter(List<Event> events) {
             List<KeyLookup> values = events.stream()
                     .filter(event ->
                             event.getKv().getKey().equals(events.get(0).getKv().getKey()))

@@ -130,7 +130,7 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
         onReady();
     }
 
-    /** Returns false if there is no memory for the answer. The stream then looks for it again once there is. */
+    /** Returns false if there is no memory for the response. The stream then looks for it again once there is. */
     private boolean reserveOrWait(int bytes) {
         if (bytes <= ResponseMemory.SMALL_BYTES) {
             return true;

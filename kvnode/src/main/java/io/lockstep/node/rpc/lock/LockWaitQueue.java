@@ -272,8 +272,8 @@ public final class LockWaitQueue {
         }
 
         @Override
-        public KeyLookup withHeader(KeyLookup answer, ResponseHeader header) {
-            return new KeyLookup(header, answer.found());
+        public KeyLookup withHeader(KeyLookup response, ResponseHeader header) {
+            return new KeyLookup(header, response.found());
         }
     }
 
@@ -281,11 +281,11 @@ public final class LockWaitQueue {
         RangeRequest request = range.build();
         RpcCall read = step(call);
         read.setRequest(call.rule(), request);
-        CompletableFuture<KeyLookup> look = reads.linearizable(
+        CompletableFuture<KeyLookup> lookup = reads.linearizable(
                 read,
                 request.getRangeEnd().isEmpty() ? ReadExecutor.Cost.POINT : ReadExecutor.Cost.SCAN,
                 new KeyRead(request));
-        return cancelWith(call, read, look);
+        return cancelWith(call, read, lookup);
     }
 
     /** Makes a cancellation of the call end this step, so that the step leaves its queue. */

@@ -34,16 +34,16 @@ final class OneShotWatch implements WatchResponseSink {
     }
 
     @Override
-    public void send(WatchResponse.Builder answer, long revision) {
+    public void send(WatchResponse.Builder response, long revision) {
         // A watch that was cancelled by a compaction also wakes the caller, which then reads again.
-        if (answer.getEventsCount() > 0 || answer.getCanceled()) {
-            changed.complete(List.copyOf(answer.getEventsList()));
+        if (response.getEventsCount() > 0 || response.getCanceled()) {
+            changed.complete(List.copyOf(response.getEventsList()));
         }
     }
 
     /** Takes all revisions at once, since the watch ends with its first response. */
     @Override
-    public void send(WatchResponse.Builder answer, long revision, SharedEvents events) {
+    public void send(WatchResponse.Builder response, long revision, SharedEvents events) {
         changed.complete(List.copyOf(events.messages()));
     }
 

@@ -70,7 +70,7 @@ public final class RpcMetrics {
                 "Bytes of the requests of clients.",
                 receivedBytes::sum);
         callbacks.counter(
-                "etcd_network_client_grpc_sent_bytes_total", "Bytes of the answers to clients.", sentBytes::sum);
+                "etcd_network_client_grpc_sent_bytes_total", "Bytes of the responses to clients.", sentBytes::sum);
     }
 
     public ForMethod of(MethodDescriptor<?, ?> method) {

@@ -44,7 +44,7 @@ public record ClientPortConfig(
         }
     }
 
-    /** An idle gRPC connection is pinged after the interval, and closed if no answer comes within the timeout. */
+    /** An idle gRPC connection is pinged after the interval, and closed if no response comes within the timeout. */
     public record Pings(Duration interval, Duration timeout) {}
 
     public ClientPortConfig {

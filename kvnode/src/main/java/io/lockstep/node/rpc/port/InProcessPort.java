@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Serves callers in this process without TCP, with the same checks, deadlines, metadata and trailers. Each call runs on one of the
- * port's event loops. Answers arrive on the channel's own threads, so a blocking callback can't delay the server.
+ * port's event loops. Responses arrive on the channel's own threads, so a blocking callback can't delay the server.
  */
 final class InProcessPort {
     private static final int MAX_METADATA_BYTES = 64 * 1024;
@@ -43,7 +43,7 @@ final class InProcessPort {
                 .build();
         GrpcProviders.addMissing();
         channel = InProcessChannelBuilder.forName(name)
-                .executor(answerThreads())
+                .executor(responseThreads())
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .build();
     }
@@ -52,7 +52,7 @@ final class InProcessPort {
      * The pool is never shut down; its threads end when they are idle. gRPC's default pool ends a second after the
      * channel, and a later call would then throw instead of ending as UNAVAILABLE.
      */
-    private static Executor answerThreads() {
+    private static Executor responseThreads() {
         return new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,

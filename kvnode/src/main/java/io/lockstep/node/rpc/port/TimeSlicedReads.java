@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * Limits the time that an event loop spends on one connection before it serves the others.
  *
  * <p><b>Problem.</b> Netty reads up to 1 MiB in a turn, which may be thousands of calls. With little CPU time that takes
- * seconds. Meanwhile the loop sends no response, and reads neither the leader's answers nor other clients' keep-alives.
+ * seconds. Meanwhile the loop sends no response, and reads neither the leader's responses nor other clients' keep-alives.
  *
  * <p><b>Rule.</b> A turn ends after its time slice, and the next reads are only as large as what fits into a slice. Further
  * calls wait in the socket, where they cost nothing.

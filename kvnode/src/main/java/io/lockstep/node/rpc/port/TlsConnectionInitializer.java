@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * protocol sniffer after that. The time in the queue does not count against the client.
  */
 final class TlsConnectionInitializer extends ByteToMessageDecoder {
-    /** A client that sends more than one TLS record before the first answer is not read until its turn. */
+    /** A client that sends more than one TLS record before the first response is not read until its turn. */
     private static final int MAX_HELD_BYTES = 16 << 10;
 
     /** The first byte of a TLS handshake. No HTTP request begins with it. */

@@ -56,7 +56,7 @@ public final class OffHeapResponse {
         byte[] head =
                 RangeResponse.newBuilder().setHeader(rest.getHeader()).build().toByteArray();
         byte[] tail = rest.toBuilder().clearHeader().build().toByteArray();
-        // A partly filled piece is replaced, so that an unread answer holds no more memory than its size.
+        // A partly filled piece is replaced, so that an unread response holds no more memory than its size.
         int fullPieces = pairBytes / PIECE_BYTES;
         int leftBytes = pairBytes % PIECE_BYTES;
         ByteBuf end = insert(pieces.size(), leftBytes + tail.length);

@@ -18,12 +18,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory for answers that clients have not read yet, with a share for each client. A read reserves the size of its
- * answer, or waits until it can. A write can't wait once it has happened, so its answer is counted even beyond the
+ * The memory for responses that clients have not read yet, with a share for each client. A read reserves the size of its
+ * response, or waits until it can. A write can't wait once it has happened, so its response is counted even beyond the
  * limit. Any thread may call.
  */
 public final class ResponseMemory {
-    /** An answer up to this size needs no reservation, since the limit on open calls bounds all of them. */
+    /** A response up to this size needs no reservation, since the limit on open calls bounds all of them. */
     public static final int SMALL_BYTES = 2 << 10;
 
     private static final int RECLAIMED_FRACTION = 8;
@@ -80,7 +80,7 @@ public final class ResponseMemory {
         return new SlowClients.Shortage(starved.isEmpty() ? 0 : capacity / RECLAIMED_FRACTION, starved);
     }
 
-    /** Returns the size of the answers that are being sent, without the small ones. */
+    /** Returns the size of the responses that are being sent, without the small ones. */
     public long heldBytes() {
         return heldBytes.sum();
     }
@@ -103,9 +103,9 @@ public final class ResponseMemory {
             this.weight = weight;
         }
 
-        /** Returns false if the call must {@link #await} the memory for this answer. */
+        /** Returns false if the call must {@link #await} the memory for this response. */
         public boolean tryReserve(Supplier<ClientId> client, long bytes) {
-            // An answer that has grown a little while it waited keeps its turn.
+            // A response that has grown a little while it waited keeps its turn.
             if (bytes <= SMALL_BYTES || bytes <= reservedBytes + reservedBytes / 4) {
                 return true;
             }
@@ -140,13 +140,13 @@ public final class ResponseMemory {
         }
 
         /**
-         * Counts an answer that is passed to the connection, and starts its timeout.
+         * Counts a response that is passed to the connection, and starts its timeout.
          *
-         * @param memoryBytes less than {@code answerBytes} if the answer is sent from a file
+         * @param memoryBytes less than {@code responseBytes} if the response is sent from a file
          */
-        public void sending(Supplier<ClientId> client, long memoryBytes, long answerBytes) {
+        public void sending(Supplier<ClientId> client, long memoryBytes, long responseBytes) {
             if (memoryBytes > SMALL_BYTES || reservedBytes > 0) {
-                hold(client.get(), memoryBytes, answerBytes, true);
+                hold(client.get(), memoryBytes, responseBytes, true);
             }
         }
 
@@ -155,7 +155,7 @@ public final class ResponseMemory {
             hold(client, bytes, bytes, false);
         }
 
-        private void hold(ClientId client, long memoryBytes, long answerBytes, boolean hasTimeout) {
+        private void hold(ClientId client, long memoryBytes, long responseBytes, boolean hasTimeout) {
             Budget.Permit held;
             synchronized (this) {
                 if (closed) {
@@ -170,7 +170,7 @@ public final class ResponseMemory {
                     if (!hasTimeout) {
                         unread.removeTimeout();
                     }
-                    unread.hold(answerBytes);
+                    unread.hold(responseBytes);
                     unread.begin();
                 }
             }
@@ -189,13 +189,13 @@ public final class ResponseMemory {
             sendingBytes = bytes;
         }
 
-        /** Releases the memory between two answers of a stream. */
+        /** Releases the memory between two responses of a stream. */
         public void release() {
             reservedBytes = 0;
             free(false);
         }
 
-        /** Releases the memory once the answer is sent or dropped. May be repeated. */
+        /** Releases the memory once the response is sent or dropped. May be repeated. */
         public void close() {
             free(true);
         }

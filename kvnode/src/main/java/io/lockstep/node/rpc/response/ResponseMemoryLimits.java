@@ -20,10 +20,10 @@ public record ResponseMemoryLimits(long heapBytes, long directBytes) {
     }
 
     /**
-     * The limit for unread answers of calls. This limit and {@link #httpBytes} add up to little more than half of the
+     * The limit for unread responses of calls. This limit and {@link #httpBytes} add up to little more than half of the
      * direct memory. The other half is needed for the rounding up of buffers, and for streams, requests and peers.
      */
-    public long answerBytes() {
+    public long responseBytes() {
         return Math.min(256L << 20, Math.min(heapBytes / 4, directBytes / 8 * 3));
     }
 
@@ -32,13 +32,13 @@ public record ResponseMemoryLimits(long heapBytes, long directBytes) {
         return directBytes / 8 * (MemoryPlan.ofThisProcess().isReduced() ? 2 : 3);
     }
 
-    /** How many answers may be built in direct memory at once. {@link #answerBytes} counts only complete ones. */
+    /** How many responses may be built in direct memory at once. {@link #responseBytes} counts only complete ones. */
     public int directScans() {
         return (int) Math.min(Integer.MAX_VALUE, directBytes / 8 / MAX_HELD_BYTES);
     }
 
-    /** The limit for the unfinished requests and unread answers of all HTTP/1 connections. */
+    /** The limit for the unfinished requests and unread responses of all HTTP/1 connections. */
     public long httpBytes() {
-        return answerBytes() / 2;
+        return responseBytes() / 2;
     }
 }

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  * read checks the caller's permissions again.
  */
 final class ShareLongPollHandler {
-    /** The longest wait. A call also waits for at most half of its time, so that its answer is not late. */
+    /** The longest wait. A call also waits for at most half of its time, so that its response is not late. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
     /**

@@ -62,12 +62,12 @@ public final class KeepAliveBatcher {
 
     private CompletableFuture<Long> addToBatch(KeepAlive keepAlive) {
         long nowNanos = nanoTime.getAsLong();
-        CompletableFuture<Long> answer;
+        CompletableFuture<Long> response;
         synchronized (batches) {
-            answer = batches.add(keepAlive, nowNanos);
+            response = batches.add(keepAlive, nowNanos);
         }
         onTick(nowNanos);
-        return answer;
+        return response;
     }
 
     /** Sends the next batch if it is due. Called on every clock tick, and after each keep-alive and each outcome. */

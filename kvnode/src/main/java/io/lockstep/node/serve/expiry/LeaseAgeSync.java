@@ -121,10 +121,10 @@ public final class LeaseAgeSync {
         });
     }
 
-    private void adopt(ByteString answer) {
+    private void adopt(ByteString response) {
         LeaseAges ages;
         try {
-            ages = LeaseAges.parseFrom(answer);
+            ages = LeaseAges.parseFrom(response);
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
         }

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
  *   <li>This member asks a majority to confirm that it is still the leader. When the confirmation completes, this
  *       member has applied every acknowledged renewal.
  *   <li>It checks again that the lease is overdue.
- *   <li>It proposes an expiry command, which specifies the lease's grant, the lease's renewal count and the Raft term.
- *       The command is rejected if any of the three has changed by the time it is applied.
+ *   <li>It proposes a command that expires the lease. The command has no effect if the lease has meanwhile been renewed
+ *       or granted again, or if the Raft term has changed.
  * </ol>
  *
  * <p>The clock thread calls this class periodically. Confirmations and results may arrive on any thread.

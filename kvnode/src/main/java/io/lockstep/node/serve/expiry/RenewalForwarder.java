@@ -132,9 +132,9 @@ public final class RenewalForwarder {
                 && why.error() != KvError.TOO_MANY_REQUESTS;
     }
 
-    private static RenewedLeases parse(ByteString answer) {
+    private static RenewedLeases parse(ByteString response) {
         try {
-            return RenewedLeases.parseFrom(answer);
+            return RenewedLeases.parseFrom(response);
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
         }

@@ -72,7 +72,7 @@ public final class MemberHeapExchange {
         for (long member : due(nowNanos)) {
             messenger
                     .call(member, KIND, own.encode(), ROUND.multipliedBy(5))
-                    .thenAccept(size -> onAnswer(member, size));
+                    .thenAccept(size -> onResponse(member, size));
         }
     }
 
@@ -99,7 +99,7 @@ public final class MemberHeapExchange {
                 .toList();
     }
 
-    private synchronized void onAnswer(long member, ByteString size) {
+    private synchronized void onResponse(long member, ByteString size) {
         note(member, size);
         informed.add(member);
     }

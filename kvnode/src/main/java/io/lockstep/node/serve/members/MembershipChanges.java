@@ -28,7 +28,7 @@ public class MembershipChanges {
     private static final ByteString NO = ByteString.copyFrom(new byte[] {0});
 
     private static final int MAX_WAITING = 64;
-    private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long RESPONSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** @param hasPeerCertificate whether this node has a certificate for the peer port */
     public record Setup(int maxLearners, boolean hasPeerCertificate) {}
@@ -86,7 +86,7 @@ public class MembershipChanges {
         Duration left = Duration.ofNanos(Math.max(1_000_000, deadlineNanos - System.nanoTime()));
         return member.messenger()
                 .call(leadership.leaderId(), READY, question, left)
-                .thenCompose(answer -> verdict(answer.equals(YES)));
+                .thenCompose(response -> verdict(response.equals(YES)));
     }
 
     private static CompletableFuture<Void> verdict(boolean ready) {
@@ -117,7 +117,7 @@ public class MembershipChanges {
      * shortly before the deadline, because the change is already committed.
      */
     public CompletableFuture<Void> settled(long memberId, long deadlineNanos) {
-        Wait wait = new Wait(memberId, deadlineNanos - ANSWER_NANOS, new CompletableFuture<>());
+        Wait wait = new Wait(memberId, deadlineNanos - RESPONSE_NANOS, new CompletableFuture<>());
         synchronized (waiting) {
             if (waiting.size() >= MAX_WAITING) {
                 return CompletableFuture.completedFuture(null);

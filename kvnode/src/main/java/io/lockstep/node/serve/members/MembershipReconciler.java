@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class MembershipReconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipReconciler.class);
-    private static final long LOOK_MILLIS = 50;
+    private static final long CHECK_MILLIS = 50;
 
     /** The interval between plans while no member is joining or leaving, and the last plan found nothing to do. */
-    private static final long CALM_LOOK_MILLIS = 250;
+    private static final long CALM_CHECK_MILLIS = 250;
     /** The pause after a failed change of Raft's configuration. */
     private static final long PAUSE_MILLIS = 500;
     /**
@@ -61,10 +61,10 @@ public final class MembershipReconciler implements AutoCloseable {
     }
 
     public void start() {
-        thread.execute(this::look);
+        thread.execute(this::check);
     }
 
-    private void look() {
+    private void check() {
         CompletableFuture<?> before = underway;
         boolean calm = false;
         try {
@@ -78,7 +78,8 @@ public final class MembershipReconciler implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("a membership change failed", e);
         }
-        thread.schedule(this::look, calm && underway == before ? CALM_LOOK_MILLIS : LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        thread.schedule(
+                this::check, calm && underway == before ? CALM_CHECK_MILLIS : CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void step() {

@@ -94,7 +94,7 @@ public final class AckAllTracker implements AutoCloseable {
         private final long deadlineNanos;
         private final long bytes;
         private final Set<Long> missing;
-        private final CompletableFuture<List<Long>> answer = new CompletableFuture<>();
+        private final CompletableFuture<List<Long>> response = new CompletableFuture<>();
 
         Waiter(long index, Collection<Long> members, long bytes, long deadlineNanos) {
             this.index = index;
@@ -125,17 +125,17 @@ public final class AckAllTracker implements AutoCloseable {
                     notAwaited++;
                     budget.report(caller.client());
                 }
-                waiter.answer.complete(waiter.missing.stream().sorted().toList());
-                return waiter.answer;
+                waiter.response.complete(waiter.missing.stream().sorted().toList());
+                return waiter.response;
             }
-            waiter.answer.whenComplete((missing, failure) -> permit.release());
+            waiter.response.whenComplete((missing, failure) -> permit.release());
             waiters.add(waiter);
             waitingBytes += bytes;
         }
         for (long member : members) {
             askIfAwaited(member);
         }
-        return waiter.answer;
+        return waiter.response;
     }
 
     private Peer peer(long member) {
@@ -185,7 +185,7 @@ public final class AckAllTracker implements AutoCloseable {
                 remove(done);
             }
         }
-        done.forEach(waiter -> waiter.answer.complete(List.of()));
+        done.forEach(waiter -> waiter.response.complete(List.of()));
         if (index != null) {
             askIfAwaited(member); // after a failure, the next tick asks again
         }
@@ -206,7 +206,7 @@ public final class AckAllTracker implements AutoCloseable {
             }
             remove(over.keySet());
         }
-        over.forEach((waiter, missing) -> waiter.answer.complete(missing));
+        over.forEach((waiter, missing) -> waiter.response.complete(missing));
         awaited.forEach(this::askIfAwaited);
     }
 
@@ -247,6 +247,6 @@ public final class AckAllTracker implements AutoCloseable {
             open = List.copyOf(waiters);
             remove(open);
         }
-        open.forEach(waiter -> waiter.answer.complete(List.copyOf(waiter.missing)));
+        open.forEach(waiter -> waiter.response.complete(List.copyOf(waiter.missing)));
     }
 }

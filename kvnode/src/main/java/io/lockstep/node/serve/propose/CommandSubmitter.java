@@ -44,9 +44,9 @@ public interface CommandSubmitter {
      * have not confirmed it by the deadline or are considered down. Returns at once if too many writes are waiting.
      * Never fails.
      *
-     * @param answerBytes the size of the answer that is held meanwhile
+     * @param responseBytes the size of the response that is held meanwhile
      */
-    CompletableFuture<List<Long>> appliedEverywhere(ClientId client, long answerBytes, long deadlineNanos);
+    CompletableFuture<List<Long>> appliedEverywhere(ClientId client, long responseBytes, long deadlineNanos);
 
     /** Completes once the history up to this compacted revision has been deleted from this member's disk. */
     CompletableFuture<Void> compactedOnDisk(long revision);

@@ -42,11 +42,11 @@ final class ForwardOutcomeTable {
     private final Map<Sender, NavigableMap<Long, CompletableFuture<ByteString>>> senders = new HashMap<>();
     private long term;
 
-    /** Records a request with its future answer. Returns false if it must not be appended. */
+    /** Records a request with its future response. Returns false if it must not be appended. */
     @SuppressWarnings("ReferenceEquality") // the question is whether this very future was recorded
-    synchronized boolean admit(Key key, CompletableFuture<ByteString> answer) {
-        var answers = answersOf(key);
-        return answers == null ? key.term == term : decide(answers, key, answer) == answer;
+    synchronized boolean admit(Key key, CompletableFuture<ByteString> response) {
+        var responses = responsesOf(key);
+        return responses == null ? key.term == term : decide(responses, key, response) == response;
     }
 
     /**
@@ -54,17 +54,17 @@ final class ForwardOutcomeTable {
      * request's term may call this.
      */
     synchronized CompletableFuture<ByteString> outcome(Key key) {
-        var answers = answersOf(key);
-        return answers == null
+        var responses = responsesOf(key);
+        return responses == null
                 ? unknown()
-                : decide(answers, key, CompletableFuture.completedFuture(ForwardedCommands.CANCELLED));
+                : decide(responses, key, CompletableFuture.completedFuture(ForwardedCommands.CANCELLED));
     }
 
     static CompletableFuture<ByteString> unknown() {
         return CompletableFuture.completedFuture(ForwardedCommands.UNKNOWN);
     }
 
-    private @Nullable NavigableMap<Long, CompletableFuture<ByteString>> answersOf(Key key) {
+    private @Nullable NavigableMap<Long, CompletableFuture<ByteString>> responsesOf(Key key) {
         if (key.term < term) {
             return null;
         }
@@ -78,13 +78,15 @@ final class ForwardOutcomeTable {
                 : senders.get(sender);
     }
 
-    /** Returns the first answer that was offered for a request; unknown if its number is too old. */
+    /** Returns the first response that was offered for a request; unknown if its number is too old. */
     private static CompletableFuture<ByteString> decide(
-            NavigableMap<Long, CompletableFuture<ByteString>> answers, Key key, CompletableFuture<ByteString> offered) {
-        answers.putIfAbsent(key.id.getNumber(), offered);
-        if (answers.size() > MAX_REQUESTS) {
-            answers.pollFirstEntry();
+            NavigableMap<Long, CompletableFuture<ByteString>> responses,
+            Key key,
+            CompletableFuture<ByteString> offered) {
+        responses.putIfAbsent(key.id.getNumber(), offered);
+        if (responses.size() > MAX_REQUESTS) {
+            responses.pollFirstEntry();
         }
-        return Objects.requireNonNullElseGet(answers.get(key.id.getNumber()), ForwardOutcomeTable::unknown);
+        return Objects.requireNonNullElseGet(responses.get(key.id.getNumber()), ForwardOutcomeTable::unknown);
     }
 }

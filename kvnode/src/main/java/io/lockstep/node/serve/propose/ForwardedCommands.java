@@ -23,7 +23,7 @@ final class ForwardedCommands extends Proposal {
     static final ByteString UNKNOWN = encode(Outcome.UNKNOWN);
     static final ByteString CANCELLED = encode(new KvException.Failed(KvError.TIMEOUT_CONNECTION_LOST));
 
-    final CompletableFuture<ByteString> answer = new CompletableFuture<>();
+    final CompletableFuture<ByteString> response = new CompletableFuture<>();
     private final ForwardRequest request;
 
     ForwardedCommands(ForwardRequest request, long arrivedNanos) {
@@ -65,7 +65,7 @@ final class ForwardedCommands extends Proposal {
 
     @Override
     boolean refuse(KvError why) {
-        return answer.complete(encode(new KvException.Failed(why)));
+        return response.complete(encode(new KvException.Failed(why)));
     }
 
     /** Accepted commands stay queued: if a leadership transfer fails, this node keeps leading in the same term. */
@@ -87,12 +87,12 @@ final class ForwardedCommands extends Proposal {
     @Override
     void acceptInQueue(long term) {
         if (request.getTerm() == term) {
-            answer.complete(ACCEPTED);
+            response.complete(ACCEPTED);
         }
     }
 
     @Override
     void accept(Attempt attempt) {
-        answer.complete(ACCEPTED);
+        response.complete(ACCEPTED);
     }
 }

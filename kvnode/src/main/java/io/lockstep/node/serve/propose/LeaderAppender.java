@@ -35,16 +35,16 @@ final class LeaderAppender {
             return CompletableFuture.completedFuture(ForwardedCommands.encode(KvException.tooManyRequests()));
         }
         ForwardedCommands commands = new ForwardedCommands(request, System.nanoTime());
-        commands.answer.whenComplete((answer, failure) -> permit.release());
-        if (key.isEmpty() || outcomes.admit(key.get(), commands.answer)) {
+        commands.response.whenComplete((response, failure) -> permit.release());
+        if (key.isEmpty() || outcomes.admit(key.get(), commands.response)) {
             sender.add(commands);
         } else {
-            commands.answer.complete(ForwardedCommands.CANCELLED);
+            commands.response.complete(ForwardedCommands.CANCELLED);
         }
-        return commands.answer;
+        return commands.response;
     }
 
-    /** Answers a follower that has lost the answer to a request. Any thread may call. */
+    /** Answers a follower that has lost the response to a request. Any thread may call. */
     CompletableFuture<ByteString> onOutcomeQuery(long followerId, ForwardRequest query) {
         RaftLeadership leader = replication.leadership();
         return keyOf(followerId, query)

@@ -1,7 +1,7 @@
 package io.lockstep.node.serve.propose;
 
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.error.LeaderPatience;
+import io.lockstep.node.error.NoLeaderTimeout;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,13 +27,13 @@ final class PendingCalls {
     private final ConcurrentHashMap<Long, PendingCall> calls = new ConcurrentHashMap<>();
 
     /** Used only by the clock thread. */
-    private final LeaderPatience leaderTimeout;
+    private final NoLeaderTimeout leaderTimeout;
 
     /** Used only by the clock thread. */
     private long tickNanos;
 
     PendingCalls(ProposerLimits limits, long nowNanos) {
-        this.leaderTimeout = new LeaderPatience(limits.electionTimeout(), nowNanos);
+        this.leaderTimeout = new NoLeaderTimeout(limits.electionTimeout(), nowNanos);
         this.tickNanos = nowNanos;
     }
 

@@ -125,10 +125,10 @@ final class ProposalBatch {
         proposals.stream().filter(Proposal::isAnsweredWhenAccepted).forEach(proposal -> proposal.accept(attempt));
     }
 
-    void answerFollowers(ByteString answer) {
+    void answerFollowers(ByteString response) {
         for (Proposal proposal : proposals) {
             if (proposal instanceof ForwardedCommands forwarded) {
-                forwarded.answer.complete(answer);
+                forwarded.response.complete(response);
             }
         }
     }

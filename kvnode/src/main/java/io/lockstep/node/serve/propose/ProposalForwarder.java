@@ -65,7 +65,7 @@ final class ProposalForwarder {
                 batch);
         replication
                 .forward(leaderId, batch.toForwardRequest(sent.id, timeout), timeout)
-                .whenComplete((answer, failure) -> ended(sent, answer, failure));
+                .whenComplete((response, failure) -> ended(sent, response, failure));
     }
 
     /** Passes the outcome of a forwarded batch to the send queue. Runs on a peer port thread. */
@@ -84,11 +84,11 @@ final class ProposalForwarder {
             return;
         }
         ProposalBatch.InFlight request = batch.inFlight();
-        ForwardResponse answer = parse(bytes);
-        switch (answer.getOutcome()) {
+        ForwardResponse response = parse(bytes);
+        switch (response.getOutcome()) {
             case COMMITTED -> sender.submitLazily(queue -> queue.committed(request, nowNanos));
             case FAILED ->
-                sender.submit(queue -> queue.failed(batch, new KvException.Failed(errorIn(answer)), nowNanos));
+                sender.submit(queue -> queue.failed(batch, new KvException.Failed(errorIn(response)), nowNanos));
             case TAKEN -> {
                 batch.accept();
                 sender.submitLazily(queue -> queue.leftOpen(request, nowNanos));
@@ -112,19 +112,20 @@ final class ProposalForwarder {
                 .setTerm(batch.attempt.term)
                 .build()
                 .toByteString();
-        replication.queryOutcome(sent.leaderId, query, batch.timeout()).whenComplete((answer, failure) -> {
+        replication.queryOutcome(sent.leaderId, query, batch.timeout()).whenComplete((response, failure) -> {
             if (failure == null) {
-                onQueryAnswered(batch, parse(answer));
+                onQueryAnswered(batch, parse(response));
             } else if (isConnectionLost(failure)) {
                 querySoon(sent);
             }
         });
     }
 
-    private void onQueryAnswered(ProposalBatch batch, ForwardResponse answer) {
-        switch (answer.getOutcome()) {
+    private void onQueryAnswered(ProposalBatch batch, ForwardResponse response) {
+        switch (response.getOutcome()) {
             case FAILED ->
-                sender.submit(queue -> queue.resend(batch, new KvException.Failed(errorIn(answer)), System.nanoTime()));
+                sender.submit(
+                        queue -> queue.resend(batch, new KvException.Failed(errorIn(response)), System.nanoTime()));
             case TAKEN -> batch.accept();
             case COMMITTED, UNKNOWN, UNRECOGNIZED -> {} // the log decides
         }
@@ -134,15 +135,15 @@ final class ProposalForwarder {
         return failure instanceof KvException known && known.error() == KvError.TIMEOUT_CONNECTION_LOST;
     }
 
-    private static KvError errorIn(ForwardResponse answer) {
-        return answer.getError().equals(KvError.TOO_MANY_REQUESTS.name())
+    private static KvError errorIn(ForwardResponse response) {
+        return response.getError().equals(KvError.TOO_MANY_REQUESTS.name())
                 ? KvError.TOO_MANY_REQUESTS
                 : KvError.NO_LEADER;
     }
 
-    private static ForwardResponse parse(ByteString answer) {
+    private static ForwardResponse parse(ByteString response) {
         try {
-            return ForwardResponse.parseFrom(answer);
+            return ForwardResponse.parseFrom(response);
         } catch (InvalidProtocolBufferException e) {
             return ForwardResponse.getDefaultInstance(); // the default outcome is UNKNOWN
         }

@@ -130,7 +130,7 @@ final class ProposalSender {
             } catch (RuntimeException | Error e) {
                 // The calls of this batch will time out, but those queued behind it must still be sent.
                 wakes.set(0);
-                lookAgainSoon();
+                retrySoon();
                 throw e;
             }
         } while (!wakes.compareAndSet(seen, 0));
@@ -177,13 +177,13 @@ final class ProposalSender {
     /** Arranges a wake-up for when {@code missingBytes} have arrived. Returns false if they already have. */
     private boolean canSleep(long missingBytes) {
         if (missingBytes > 0) {
-            lookAgainSoon();
+            retrySoon();
         }
         wakeFromBytes = missingBytes;
         return arrivals.isEmpty() || arrivedBytes.get() < missingBytes;
     }
 
-    private void lookAgainSoon() {
+    private void retrySoon() {
         if (!looksAgain) {
             schedule(
                     () -> {

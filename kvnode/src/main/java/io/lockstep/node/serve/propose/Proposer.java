@@ -260,7 +260,7 @@ public final class Proposer implements AutoCloseable {
      * @param term the term of the batch's last entry
      */
     public void onApplied(List<CommandResult> applied, long term) {
-        Map<Executor, Queue<Runnable>> answers = new HashMap<>();
+        Map<Executor, Queue<Runnable>> responses = new HashMap<>();
         long nowNanos = System.nanoTime();
         int count = 0;
         long waitedNanos = 0;
@@ -272,13 +272,14 @@ public final class Proposer implements AutoCloseable {
                 int weight = (int) admission.weight(call.bytes);
                 count += weight;
                 waitedNanos += weight * (nowNanos - call.admittedNanos);
-                answers.computeIfAbsent(call.caller.executor(), executor -> new ArrayDeque<>())
+                responses
+                        .computeIfAbsent(call.caller.executor(), executor -> new ArrayDeque<>())
                         .add(() -> answer(call, result));
             }
         }
         if (count > 0) {
             results = results.plus(count, waitedNanos);
-            answers.forEach((executor, group) -> executor.execute(() -> drain(group)));
+            responses.forEach((executor, group) -> executor.execute(() -> drain(group)));
         }
         if (term > appliedTerm) {
             appliedTerm = term;
@@ -290,9 +291,9 @@ public final class Proposer implements AutoCloseable {
      * Runs the tasks that deliver the results. Each task is dropped as soon as it has run, because the memory of its
      * result is counted as free from then on.
      */
-    private static void drain(Queue<Runnable> answers) {
-        while (!answers.isEmpty()) {
-            answers.remove().run();
+    private static void drain(Queue<Runnable> responses) {
+        while (!responses.isEmpty()) {
+            responses.remove().run();
         }
     }
 

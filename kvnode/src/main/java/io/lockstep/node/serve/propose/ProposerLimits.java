@@ -7,7 +7,7 @@ import java.time.Duration;
  * The limits of the write path.
  *
  * @param electionTimeout determines how long a call waits for a leader: see
- *     {@link io.lockstep.node.error.LeaderPatience}
+ *     {@link io.lockstep.node.error.NoLeaderTimeout}
  */
 public record ProposerLimits(Admission admission, Sending sending, Duration electionTimeout) {
     /** Pending calls and forwarded commands may each use up to an eighth of the heap. */

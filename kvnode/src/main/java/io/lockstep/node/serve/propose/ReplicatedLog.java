@@ -23,7 +23,7 @@ public interface ReplicatedLog {
      * Calls the {@link Proposer#onForwarded} of another member.
      *
      * @return fails with {@link KvException.Failed} if the request was not sent, with {@link KvException.Unknown} if
-     *     the answer was lost
+     *     the response was lost
      */
     CompletableFuture<ByteString> forward(long memberId, ByteString payload, Duration timeout);
 

@@ -27,9 +27,9 @@ public final class AppliedIndexRpc {
                 .toByteString();
     }
 
-    public static long parseResponse(ByteString answer) {
+    public static long parseResponse(ByteString response) {
         try {
-            return AppliedResponse.parseFrom(answer).getIndex();
+            return AppliedResponse.parseFrom(response).getIndex();
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
         }

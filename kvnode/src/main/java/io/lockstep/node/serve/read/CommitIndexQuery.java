@@ -69,9 +69,9 @@ public final class CommitIndexQuery implements ReadPositionQuery {
                 .thenApply(this::learn);
     }
 
-    private ReadPosition learn(ByteString answer) {
+    private ReadPosition learn(ByteString response) {
         try {
-            ReadIndexResponse found = ReadIndexResponse.parseFrom(answer);
+            ReadIndexResponse found = ReadIndexResponse.parseFrom(response);
             if (found.getTerm() != 0) {
                 group.learnCommitted(found.getTerm(), found.getIndex());
             }
@@ -82,7 +82,7 @@ public final class CommitIndexQuery implements ReadPositionQuery {
     }
 
     /**
-     * Answers another member's request for the commit index. The answer is immediate if that member's term alone
+     * Answers another member's request for the commit index. The response is immediate if that member's term alone
      * confirms that this node leads. Otherwise the request joins this node's next read round, which ends once this node
      * has applied the index.
      */

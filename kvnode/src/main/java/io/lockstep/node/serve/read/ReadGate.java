@@ -104,7 +104,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
         long nowNanos = System.nanoTime();
         WaitingRead read = new WaitingRead(nowNanos, deadlineNanos, minRevision, callerExecutor.get());
         ask(step(nowNanos, to -> how.accept(to, read)));
-        return read.answer;
+        return read.response;
     }
 
     /** Requests a round to refresh the staleness bound, even without reads. Needs a known leader. */
@@ -196,14 +196,14 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
             if (round instanceof ReadRound.OfKeys ofKeys) {
                 bound.prove(ofKeys.begun);
             }
-            giveAnswers(round.reads, round instanceof ReadRound.Asking ? this::onAnswersGiven : () -> {});
+            giveResponses(round.reads, round instanceof ReadRound.Asking ? this::onResponsesGiven : () -> {});
         }
         for (WaitingRead read : refused) {
             if (read.foundQueueFull()) {
                 whenFull.run();
             }
         }
-        giveAnswers(refused, () -> {});
+        giveResponses(refused, () -> {});
         return begun;
     }
 
@@ -241,13 +241,13 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
         }
     }
 
-    private void onAnswersGiven() {
+    private void onResponsesGiven() {
         long nowNanos = System.nanoTime();
-        ask(step(nowNanos, to -> to.answersGiven(nowNanos)));
+        ask(step(nowNanos, to -> to.responsesGiven(nowNanos)));
     }
 
-    /** @param last runs after the last answer, on the same executor; not at all if there are no reads */
-    private static void giveAnswers(List<WaitingRead> reads, Runnable last) {
+    /** @param last runs after the last response, on the same executor; not at all if there are no reads */
+    private static void giveResponses(List<WaitingRead> reads, Runnable last) {
         if (reads.isEmpty()) {
             return;
         }
@@ -258,7 +258,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
         // Each executor decrements this once it has answered its reads.
         AtomicInteger open = new AtomicInteger(groups.size());
         groups.forEach((executor, group) -> executor.execute(() -> {
-            group.forEach(WaitingRead::giveAnswer);
+            group.forEach(WaitingRead::giveResponse);
             if (open.decrementAndGet() == 0) {
                 last.run();
             }

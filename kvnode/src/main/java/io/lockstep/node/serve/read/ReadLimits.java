@@ -1,6 +1,6 @@
 package io.lockstep.node.serve.read;
 
-import io.lockstep.node.error.LeaderPatience;
+import io.lockstep.node.error.NoLeaderTimeout;
 import java.time.Duration;
 
 /**
@@ -17,7 +17,7 @@ import java.time.Duration;
  *   <li>Once the commit index is known, only the read's deadline applies. A node that applies entries slowly therefore
  *       responds late, instead of failing the read.
  *   <li>If a read still needs the commit index and there is no leader, the read is refused halfway to its deadline.
- *       {@link LeaderPatience} derives a lower and an upper limit for this wait from {@code electionTimeout}.
+ *       {@link NoLeaderTimeout} derives a lower and an upper limit for this wait from {@code electionTimeout}.
  *   <li>{@link #sourceTimeout} limits how long a standby site waits for a response from its source, the site that it
  *       follows. Other rounds may start in the meantime.
  *   <li>{@code pause} is the delay before the next round after a round has failed. It also applies while the reads of

@@ -8,6 +8,6 @@ import java.util.concurrent.CompletableFuture;
  */
 @FunctionalInterface
 public interface ReadPositionQuery {
-    /** Asks without blocking; any thread may answer. If the answer fails or never comes, the next round asks again. */
+    /** Asks without blocking; any thread may answer. If the response fails or never comes, the next round asks again. */
     CompletableFuture<ReadPosition> ask();
 }

@@ -31,7 +31,7 @@ abstract sealed class ReadRound {
             this.begun = begun;
         }
 
-        /** The part of this round that also needs the source's answer; null if there is none. */
+        /** The part of this round that also needs the source's response; null if there is none. */
         @Nullable
         OfKeys ofSource() {
             return null;

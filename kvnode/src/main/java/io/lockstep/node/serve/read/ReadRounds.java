@@ -2,7 +2,7 @@ package io.lockstep.node.serve.read;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.error.LeaderPatience;
+import io.lockstep.node.error.NoLeaderTimeout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 class ReadRounds {
     private final ReadLimits limits;
-    private final LeaderPatience leaderTimeout;
+    private final NoLeaderTimeout leaderTimeout;
 
     /** Reads that the next round serves. */
     private List<WaitingRead> next = new ArrayList<>();
@@ -70,7 +70,7 @@ class ReadRounds {
 
     ReadRounds(ReadLimits limits, long nowNanos) {
         this.limits = limits;
-        this.leaderTimeout = new LeaderPatience(limits.electionTimeout(), nowNanos);
+        this.leaderTimeout = new NoLeaderTimeout(limits.electionTimeout(), nowNanos);
         pausedUntilNanos = nowNanos;
     }
 
@@ -95,7 +95,7 @@ class ReadRounds {
         KvException refusal = reasonToRefuse(read);
         if (refusal != null) {
             read.end(0, refusal);
-            read.giveAnswer(); // no callback is attached yet, so the executor is not needed
+            read.giveResponse(); // no callback is attached yet, so the executor is not needed
             return false;
         }
         waiting++;
@@ -142,7 +142,7 @@ class ReadRounds {
         return new ReadRound.OfKeys(reads, timestamp);
     }
 
-    /** Records the answer to a round's question: its reads now wait until this node reaches {@code needed}. */
+    /** Records the response to a round's question: its reads now wait until this node reaches {@code needed}. */
     void answered(ReadRound round, ReadPosition needed, long nowNanos) {
         if (inFlight.answered(round, nowNanos)) {
             if (round.hasReads() && !inFlight.overlaps()) {
@@ -164,7 +164,7 @@ class ReadRounds {
     }
 
     /** Ends the pause between rounds, because a round's reads have all been answered. */
-    void answersGiven(long nowNanos) {
+    void responsesGiven(long nowNanos) {
         pausedUntilNanos = nowNanos;
     }
 
@@ -176,7 +176,7 @@ class ReadRounds {
         }
     }
 
-    /** Abandons the rounds in flight after a leadership change, instead of waiting for the old leader's answer. */
+    /** Abandons the rounds in flight after a leadership change, instead of waiting for the old leader's response. */
     void leadershipChanged(long nowNanos) {
         abandon(nowNanos);
     }
@@ -236,7 +236,7 @@ class ReadRounds {
         leaderKnown = hasLeader;
         abandonOverdueRounds(nowNanos);
         failOverdueReads(nowNanos);
-        // A node may get answers for days without catching up. Rounds without reads only refresh the staleness bound,
+        // A node may get responses for days without catching up. Rounds without reads only refresh the staleness bound,
         // and the oldest ones are reached first.
         unpublished.removeBeyond(limits.maxUnapplied(), round -> round.reads.isEmpty());
     }

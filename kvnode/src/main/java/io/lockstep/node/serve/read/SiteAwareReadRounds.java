@@ -2,7 +2,7 @@ package io.lockstep.node.serve.read;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.error.LeaderPatience;
+import io.lockstep.node.error.NoLeaderTimeout;
 import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
@@ -46,7 +46,7 @@ final class SiteAwareReadRounds extends ReadRounds {
      * Decides how long reads wait for the source. The time for which the source has been unreachable is counted from
      * the first query that fails or times out.
      */
-    private LeaderPatience sourceWait;
+    private NoLeaderTimeout sourceWait;
 
     private Role role = Role.LEADS;
     /** The error for reads of keys while this site is superseded; otherwise null. */
@@ -61,8 +61,8 @@ final class SiteAwareReadRounds extends ReadRounds {
         proofBegunNanos = nowNanos;
     }
 
-    private static LeaderPatience reachableSource(ReadLimits limits, long nowNanos) {
-        LeaderPatience wait = new LeaderPatience(limits.electionTimeout(), nowNanos);
+    private static NoLeaderTimeout reachableSource(ReadLimits limits, long nowNanos) {
+        NoLeaderTimeout wait = new NoLeaderTimeout(limits.electionTimeout(), nowNanos);
         wait.observe(true, nowNanos);
         return wait;
     }

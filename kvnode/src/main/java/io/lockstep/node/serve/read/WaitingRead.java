@@ -17,10 +17,10 @@ final class WaitingRead {
     final long deadlineNanos;
     /** The lowest revision that satisfies this read, or {@link #NEWEST} or {@link #OF_CLUSTER}. */
     final long minRevision;
-    /** The executor on which {@link #answer} is completed. */
+    /** The executor on which {@link #response} is completed. */
     final Executor executor;
 
-    final CompletableFuture<Long> answer = new CompletableFuture<>();
+    final CompletableFuture<Long> response = new CompletableFuture<>();
 
     private boolean ended;
     private long index;
@@ -39,7 +39,7 @@ final class WaitingRead {
 
     /** Whether the deadline has passed, or the caller has stopped waiting. */
     boolean isOverdue(long nowNanos) {
-        return nowNanos - deadlineNanos >= 0 || answer.isDone();
+        return nowNanos - deadlineNanos >= 0 || response.isDone();
     }
 
     boolean foundQueueFull() {
@@ -61,11 +61,11 @@ final class WaitingRead {
     }
 
     /** Notifies the caller of the outcome. */
-    void giveAnswer() {
+    void giveResponse() {
         if (failure == null) {
-            answer.complete(index);
+            response.complete(index);
         } else {
-            answer.completeExceptionally(failure);
+            response.completeExceptionally(failure);
         }
     }
 }

@@ -79,11 +79,11 @@ public final class ClockSkewMonitor {
         long stampMillis = newestStampMillis();
         long nanos = clock.nanoTime();
         long wallMillis = wallMillis();
-        List<CompletableFuture<List<Long>>> answers =
+        List<CompletableFuture<List<Long>>> responses =
                 member.others().stream().map(this::ask).toList();
-        round = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        round = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(all ->
-                        answers.stream().flatMap(each -> each.join().stream()).toList())
+                        responses.stream().flatMap(each -> each.join().stream()).toList())
                 .thenAccept(ahead -> {
                     aheadOfMostMillis = ahead.size() < 2 ? 0 : ClockSkewDetector.aheadOfMedian(ahead);
                     publish(
@@ -103,8 +103,8 @@ public final class ClockSkewMonitor {
         long sentMillis = wallMillis();
         return member.messenger()
                 .call(memberId, KIND, ByteString.EMPTY, TIMEOUT)
-                .thenApply(answer -> List.of(
-                        ClockSkewDetector.ahead(sentMillis, Longs.fromByteArray(answer.toByteArray()), wallMillis())))
+                .thenApply(response -> List.of(
+                        ClockSkewDetector.ahead(sentMillis, Longs.fromByteArray(response.toByteArray()), wallMillis())))
                 .exceptionally(failure -> List.of());
     }
 

@@ -37,7 +37,7 @@ public final class CorruptionCheck {
     /**
      * The timeout for a member's hash. It allows the member to wait for an earlier hash, and then to hash tens of gigabytes.
      */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(15);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(15);
 
     /**
      * How long after a member's start the states are compared. Members often start together, and one comparison then
@@ -90,7 +90,7 @@ public final class CorruptionCheck {
 
     private enum Outcome {
         COMPARED,
-        /** Not all members could be compared: one had compacted to another revision, or its answer was lost. */
+        /** Not all members could be compared: one had compacted to another revision, or its response was lost. */
         INCOMPLETE
     }
 
@@ -100,11 +100,11 @@ public final class CorruptionCheck {
      * @param away whether the member was unreachable. Its state is compared later, when it restarts and notifies the
      *     leader
      */
-    private record Answer(Optional<Integer> hash, boolean away) {
-        static CompletableFuture<Answer> of(CompletableFuture<Optional<Integer>> hash) {
-            return hash.thenApply(known -> new Answer(known, false))
+    private record Response(Optional<Integer> hash, boolean away) {
+        static CompletableFuture<Response> of(CompletableFuture<Optional<Integer>> hash) {
+            return hash.thenApply(known -> new Response(known, false))
                     .exceptionally(failure ->
-                            new Answer(Optional.empty(), KvException.causeOf(failure) instanceof KvException.Failed));
+                            new Response(Optional.empty(), KvException.causeOf(failure) instanceof KvException.Failed));
         }
     }
 
@@ -200,32 +200,33 @@ public final class CorruptionCheck {
             ReadView view = cluster.view();
             HashRequest request = new HashRequest(view.revision(), view.compactRevision());
             view.close();
-            SortedMap<Long, CompletableFuture<Answer>> answers = new TreeMap<>();
-            answers.put(cluster.self(), Answer.of(answer(request)));
+            SortedMap<Long, CompletableFuture<Response>> responses = new TreeMap<>();
+            responses.put(cluster.self(), Response.of(answer(request)));
             for (long other : others) {
-                answers.put(other, Answer.of(cluster.ask(other, request, ANSWER_TIMEOUT)));
+                responses.put(other, Response.of(cluster.ask(other, request, RESPONSE_TIMEOUT)));
             }
-            return CompletableFuture.allOf(answers.values().toArray(new CompletableFuture<?>[0]))
-                    .thenCompose(all -> judge(request, answers));
+            return CompletableFuture.allOf(responses.values().toArray(new CompletableFuture<?>[0]))
+                    .thenCompose(all -> judge(request, responses));
         });
     }
 
-    private CompletableFuture<Outcome> judge(HashRequest request, SortedMap<Long, CompletableFuture<Answer>> answers) {
+    private CompletableFuture<Outcome> judge(
+            HashRequest request, SortedMap<Long, CompletableFuture<Response>> responses) {
         SortedMap<Long, Integer> hashes = new TreeMap<>();
         Outcome outcome = Outcome.COMPARED;
-        for (var member : answers.entrySet()) {
-            Answer answer = member.getValue().join();
-            answer.hash().ifPresent(hash -> hashes.put(member.getKey(), hash));
-            if (answer.hash().isEmpty() && !answer.away()) {
+        for (var member : responses.entrySet()) {
+            Response response = member.getValue().join();
+            response.hash().ifPresent(hash -> hashes.put(member.getKey(), hash));
+            if (response.hash().isEmpty() && !response.away()) {
                 outcome = Outcome.INCOMPLETE;
             }
         }
-        List<Long> corrupt = StateHashVote.corrupt(hashes, answers.size());
+        List<Long> corrupt = StateHashVote.corrupt(hashes, responses.size());
         if (corrupt.isEmpty()) {
             LOG.info(
                     "{} of {} members have the same state at revision {}",
                     hashes.size(),
-                    answers.size(),
+                    responses.size(),
                     request.revision());
             return CompletableFuture.completedFuture(outcome);
         }
@@ -254,7 +255,7 @@ public final class CorruptionCheck {
     /** Postpones this member's next notification or comparison, because the leader has just asked for its hash. */
     private synchronized void asked() {
         if (!cluster.leads()) {
-            nextNanos = clock.nanoTime() + ANSWER_TIMEOUT.toNanos();
+            nextNanos = clock.nanoTime() + RESPONSE_TIMEOUT.toNanos();
         }
     }
 

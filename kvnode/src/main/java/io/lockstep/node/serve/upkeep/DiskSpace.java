@@ -3,10 +3,10 @@ package io.lockstep.node.serve.upkeep;
 /**
  * A measurement of the space on one of the disks that contain the data directory.
  *
- * @param holdsCopies whether this disk contains {@code raft/} but not the state, so that each snapshot copies the state
- *     to this disk
+ * @param holdsCopies whether each snapshot copies the state to this disk. That happens if {@code raft/} is on this
+ *     disk, and the state is on another one
  * @param usedBytes the total size of all files on the disk, including those of other programs
- * @param freeBytes the free space, minus the space that those snapshot copies will need
+ * @param freeBytes the free space that will be left after those copies
  * @param minFreeBytes the free space below which writes are refused; 0 for no limit
  */
 public record DiskSpace(boolean holdsCopies, long usedBytes, long freeBytes, long minFreeBytes) {

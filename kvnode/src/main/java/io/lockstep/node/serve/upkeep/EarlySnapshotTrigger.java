@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * </ul>
  */
 public final class EarlySnapshotTrigger {
-    private static final long LOOK_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long CHECK_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long SPARE_FILES = 100;
     private static final long SPARE_BYTES = 16 << 20;
 
@@ -52,7 +52,7 @@ public final class EarlySnapshotTrigger {
     private final AtomicBoolean queued = new AtomicBoolean();
 
     /** Clock thread only. */
-    private long lookedNanos;
+    private long checkedNanos;
 
     /** The number of the state's files at the last check. Only {@link #thread} uses this field and the next. */
     private long stateFiles;
@@ -64,7 +64,7 @@ public final class EarlySnapshotTrigger {
         this.sizes = sizes;
         this.renew = renew;
         this.thread = thread;
-        this.lookedNanos = nowNanos;
+        this.checkedNanos = nowNanos;
         this.logNanos = nowNanos;
     }
 
@@ -105,20 +105,20 @@ public final class EarlySnapshotTrigger {
      * take their snapshots together. Call it before the first tick.
      */
     public void stagger(double phase) {
-        lookedNanos -= (long) (phase * LOOK_NANOS);
+        checkedNanos -= (long) (phase * CHECK_INTERVAL_NANOS);
     }
 
     public void onTick(long nowNanos) {
-        if (nowNanos - lookedNanos >= LOOK_NANOS && queued.compareAndSet(false, true)) {
-            lookedNanos = nowNanos;
+        if (nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS && queued.compareAndSet(false, true)) {
+            checkedNanos = nowNanos;
             thread.execute(() -> {
                 queued.set(false);
-                look(sizes.get(), nowNanos);
+                checkSizes(sizes.get(), nowNanos);
             });
         }
     }
 
-    private void look(Sizes now, long nowNanos) {
+    private void checkSizes(Sizes now, long nowNanos) {
         boolean isShrinking = now.state().files() < stateFiles - SPARE_FILES;
         stateFiles = now.state().files();
         boolean isOversized = now.snapshot().files() > 2 * stateFiles + SPARE_FILES

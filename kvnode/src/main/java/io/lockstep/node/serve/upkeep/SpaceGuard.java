@@ -30,14 +30,14 @@ import org.slf4j.LoggerFactory;
  */
 public class SpaceGuard {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceGuard.class);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * A measurement starts early once the admitted writes exceed 1/64 of the quota or of the free space. Otherwise a
      * burst could fill a small disk, or grow the state faster than {@link DeadSpaceReclaimer} can react.
      */
-    private static final int LOOKS_PER_LIMIT = 64;
+    private static final int CHECKS_PER_LIMIT = 64;
 
     /**
      * The functions that measure the fullest disk and then the size of the state run on the measuring thread, and may
@@ -69,9 +69,9 @@ public class SpaceGuard {
 
     private volatile DiskSpace disk = new DiskSpace(false, 0, Long.MAX_VALUE, 0);
     /** The start of the last measurement. Only the clock thread uses it. */
-    private @Nullable Long lookedNanos;
+    private @Nullable Long checkedNanos;
     /** The admitted bytes at that time. */
-    private long lookedBytes;
+    private long admittedAtCheck;
     /**
      * The proposal that raises the alarm. Writes that are rejected while it is in flight wait for it. Guarded by this.
      */
@@ -168,11 +168,11 @@ public class SpaceGuard {
     public void onTick(long nowNanos) {
         long admitted = admittedBytes.sum();
         long limitBytes = Math.min(quotaBytes > 0 ? quotaBytes : Long.MAX_VALUE, disk.freeBytes());
-        boolean isBurst = admitted - lookedBytes > limitBytes / LOOKS_PER_LIMIT;
-        if ((isBurst || lookedNanos == null || nowNanos - lookedNanos >= LOOK_NANOS)
+        boolean isBurst = admitted - admittedAtCheck > limitBytes / CHECKS_PER_LIMIT;
+        if ((isBurst || checkedNanos == null || nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS)
                 && looking.compareAndSet(false, true)) {
-            lookedBytes = admitted;
-            lookedNanos = nowNanos;
+            admittedAtCheck = admitted;
+            checkedNanos = nowNanos;
             thread.execute(() -> {
                 try {
                     measure();

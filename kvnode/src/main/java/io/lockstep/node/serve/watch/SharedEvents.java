@@ -49,12 +49,12 @@ public final class SharedEvents {
     }
 
     /** Sends whole messages, the last of them with this revision in its header. */
-    void sendTo(WatchResponseSink sink, WatchResponse.Builder answer, long revision) {
+    void sendTo(WatchResponseSink sink, WatchResponse.Builder response, long revision) {
         int last = responses.size() - 1;
         for (List<Event> events : responses.subList(0, last)) {
-            sink.send(answer.clone().clearFragment().addAllEvents(events), revisionOf(events.get(0)));
+            sink.send(response.clone().clearFragment().addAllEvents(events), revisionOf(events.get(0)));
         }
-        sink.send(answer.addAllEvents(responses.get(last)), revision);
+        sink.send(response.addAllEvents(responses.get(last)), revision);
     }
 
     private static long revisionOf(Event event) {

@@ -83,8 +83,8 @@ final class WatchResponsePacker {
     private static void answer(Watcher watcher, List<SharedEvents> fragments, long revision) {
         watcher.progressDueNanos = 0;
         for (int i = 0; i < fragments.size(); i++) {
-            WatchResponse.Builder answer = WatchResponse.newBuilder().setWatchId(watcher.id);
-            watcher.stream.send(answer.setFragment(i < fragments.size() - 1), revision, fragments.get(i));
+            WatchResponse.Builder response = WatchResponse.newBuilder().setWatchId(watcher.id);
+            watcher.stream.send(response.setFragment(i < fragments.size() - 1), revision, fragments.get(i));
         }
     }
 
@@ -97,14 +97,14 @@ final class WatchResponsePacker {
     private Response responseAt(Watcher watcher, int from) {
         return responses.computeIfAbsent(from, absent -> {
             while (ends.last() <= from) {
-                ends.add(endOfAnswer(watcher, ends.last()));
+                ends.add(endOfResponse(watcher, ends.last()));
             }
             return pack(watcher, from, ends.tailSet(from + 1).first());
         });
     }
 
     /** A revision that fills a response by itself starts a new one, so that all watchers share it. */
-    private int endOfAnswer(Watcher watcher, int from) {
+    private int endOfResponse(Watcher watcher, int from) {
         long bytes = 0;
         int end = from;
         while (end < events.size() && bytes < limits.messageBytes()) {

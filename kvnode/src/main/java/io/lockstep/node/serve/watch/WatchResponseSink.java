@@ -14,11 +14,11 @@ public interface WatchResponseSink {
     boolean isReady();
 
     /** Sends a response with the given revision in its header. */
-    void send(WatchResponse.Builder answer, long revision);
+    void send(WatchResponse.Builder response, long revision);
 
     /** Sends the responses with these events, which other watchers may get too. */
-    default void send(WatchResponse.Builder answer, long revision, SharedEvents events) {
-        events.sendTo(this, answer, revision);
+    default void send(WatchResponse.Builder response, long revision, SharedEvents events) {
+        events.sendTo(this, response, revision);
     }
 
     /** Returns where the encoded events wait for the client, or null if the sink does not keep them. */

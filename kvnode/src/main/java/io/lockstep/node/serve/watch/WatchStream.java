@@ -119,12 +119,12 @@ public final class WatchStream {
         return sink.backlog();
     }
 
-    void send(WatchResponse.Builder answer, long revision) {
-        sendOrFail(() -> sink.send(answer, revision));
+    void send(WatchResponse.Builder response, long revision) {
+        sendOrFail(() -> sink.send(response, revision));
     }
 
-    void send(WatchResponse.Builder answer, long revision, SharedEvents events) {
-        sendOrFail(() -> sink.send(answer, revision, events));
+    void send(WatchResponse.Builder response, long revision, SharedEvents events) {
+        sendOrFail(() -> sink.send(response, revision, events));
     }
 
     private void sendOrFail(Runnable send) {

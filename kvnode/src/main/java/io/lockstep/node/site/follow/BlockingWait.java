@@ -12,9 +12,9 @@ final class BlockingWait {
     private BlockingWait() {}
 
     /** @throws RuntimeException the future's failure */
-    static <T> T await(CompletableFuture<T> answer) throws InterruptedException {
+    static <T> T await(CompletableFuture<T> response) throws InterruptedException {
         try {
-            return answer.get();
+            return response.get();
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
         }

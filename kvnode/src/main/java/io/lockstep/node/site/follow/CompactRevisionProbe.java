@@ -30,7 +30,7 @@ final class CompactRevisionProbe implements SourceWatch.Listener {
                 .setKey(SourceClient.FIRST_KEY)
                 .setRevision(oldest)
                 .build();
-        return source.call(KVGrpc.getRangeMethod(), past, SourceClient.ANSWER_TIMEOUT)
+        return source.call(KVGrpc.getRangeMethod(), past, SourceClient.RESPONSE_TIMEOUT)
                 .thenApply(readable -> known)
                 .exceptionallyCompose(failure -> SourceClient.codeOf(failure) == Status.Code.OUT_OF_RANGE
                         ? watch(source, oldest, known)
@@ -46,15 +46,15 @@ final class CompactRevisionProbe implements SourceWatch.Listener {
                         .build(),
                 question);
         return question.revision
-                .completeOnTimeout(known, SourceClient.ANSWER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .completeOnTimeout(known, SourceClient.RESPONSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                 .thenApply(found -> Math.max(found, known))
                 .whenComplete((found, failure) -> watch.close());
     }
 
     @Override
-    public void onAnswer(SourceWatch watch, WatchResponse answer) {
-        if (answer.getCanceled()) {
-            revision.complete(answer.getCompactRevision());
+    public void onResponse(SourceWatch watch, WatchResponse response) {
+        if (response.getCanceled()) {
+            revision.complete(response.getCompactRevision());
         } else {
             watch.next();
         }

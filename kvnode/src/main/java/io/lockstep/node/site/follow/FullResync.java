@@ -128,7 +128,7 @@ final class FullResync {
             copiedUpTo = SourceClient.FIRST_KEY;
             transfer.begin(revision);
             while (!completeAt(revision, changes, resyncBuffer)) {
-                List<Follow> newer = resyncBuffer.takeRevisions(SourceClient.ANSWER_TIMEOUT);
+                List<Follow> newer = resyncBuffer.takeRevisions(SourceClient.RESPONSE_TIMEOUT);
                 if (newer.isEmpty()) {
                     throw Status.OUT_OF_RANGE.asRuntimeException();
                 }

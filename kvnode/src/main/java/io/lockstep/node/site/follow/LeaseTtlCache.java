@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * of a lease deletes all its keys. So each cached TTL has a witness, a key with that lease, and is valid until a change
  * detaches the witness from the lease.
  *
- * <p>The lock is shared by callers and the event loops that deliver answers.
+ * <p>The lock is shared by callers and the event loops that deliver responses.
  */
 final class LeaseTtlCache {
     private static final int MAX_CALLS = 100;
@@ -140,10 +140,10 @@ final class LeaseTtlCache {
     private void ask(long id, CompletableFuture<Long> asked) {
         LeaseTimeToLiveRequest request =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).build();
-        source.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, SourceClient.ANSWER_TIMEOUT)
-                .whenComplete((answer, failure) -> {
+        source.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, SourceClient.RESPONSE_TIMEOUT)
+                .whenComplete((response, failure) -> {
                     if (failure == null) {
-                        asked.complete(Math.max(ENDED_TTL_SECONDS, answer.getGrantedTTL()));
+                        asked.complete(Math.max(ENDED_TTL_SECONDS, response.getGrantedTTL()));
                     } else if (SourceClient.isSiteRefusal(failure)) {
                         // A source that has stopped leading refuses the call if the lease has ended.
                         asked.complete(ENDED_TTL_SECONDS);

@@ -42,7 +42,7 @@ final class ResyncKeyTransfer {
     private final ReplicationContext context;
     private final SourceKeyReader reader;
 
-    /** Each future yields the keys that must be requested again, because their answer was too large. */
+    /** Each future yields the keys that must be requested again, because their response was too large. */
     private final Deque<CompletableFuture<List<Wanted>>> inFlight = new ArrayDeque<>();
 
     /** The keys collected for the next request. */
@@ -64,7 +64,7 @@ final class ResyncKeyTransfer {
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     /**
-     * The number of keys per request, adjusted so that an answer has about {@link #PIECE_BYTES}. Event loops and the
+     * The number of keys per request, adjusted so that a response has about {@link #PIECE_BYTES}. Event loops and the
      * resync thread write it; the resync thread reads it.
      */
     private volatile int keysAtOnce = FIRST_KEYS;
@@ -170,7 +170,7 @@ final class ResyncKeyTransfer {
                         : CompletableFuture.failedFuture(KvException.causeOf(failure)));
     }
 
-    /** Waits for a request. If its answer was too large, this copies its keys in smaller parts, one at a time. */
+    /** Waits for a request. If its response was too large, this copies its keys in smaller parts, one at a time. */
     private void await(CompletableFuture<List<Wanted>> request) throws InterruptedException {
         List<Wanted> rest = BlockingWait.await(request);
         int most = Math.max(1, rest.size() / SourceKeyReader.SHRINK_FACTOR);

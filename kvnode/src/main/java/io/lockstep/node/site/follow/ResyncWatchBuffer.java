@@ -14,20 +14,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the source while its keys are copied, and buffers the answers until the copy is complete. A watch started
+ * Watches the source while its keys are copied, and buffers the responses until the copy is complete. A watch started
  * after the copy would make an etcd read its history, which stalls its writers.
  *
- * <p>The lock is shared by the event loop that delivers answers and the threads that copy and follow.
+ * <p>The lock is shared by the event loop that delivers responses and the threads that copy and follow.
  */
 final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
     /**
-     * The heap that the buffered answers may take. If it overflows, the watch is closed, and this site
+     * The heap that the buffered responses may take. If it overflows, the watch is closed, and this site
      * catches up by a new watch or another copy.
      */
     static final long MAX_BYTES = SiteMemory.OF_PROCESS.bufferBytes();
 
-    /** The objects of an answer and its header. */
-    private static final int ANSWER_BYTES = 256;
+    /** The objects of a response and its header. */
+    private static final int RESPONSE_BYTES = 256;
 
     private static final WatchToCommandPipeline.Limits UNLIMITED =
             new WatchToCommandPipeline.Limits(Integer.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
@@ -41,10 +41,10 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
     private @Nullable SourceWatch watch;
     private SourceWatch.@Nullable Listener listener;
 
-    /** Whether the listener waits for an answer. */
+    /** Whether the listener waits for a response. */
     private boolean wanted = true;
 
-    /** Whether an answer has been requested from the source and has not arrived yet. */
+    /** Whether a response has been requested from the source and has not arrived yet. */
     private boolean requested = true;
 
     private boolean over;
@@ -68,12 +68,12 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
     }
 
     @Override
-    public synchronized void onAnswer(SourceWatch from, WatchResponse answer) {
+    public synchronized void onResponse(SourceWatch from, WatchResponse response) {
         if (over) {
             return;
         }
-        kept.add(answer);
-        keptBytes += sizeOf(answer);
+        kept.add(response);
+        keptBytes += sizeOf(response);
         requested = false;
         notifyAll();
         if (listener != null) {
@@ -86,9 +86,11 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
         }
     }
 
-    private static long sizeOf(WatchResponse answer) {
-        return ANSWER_BYTES
-                + answer.getEventsList().stream().mapToLong(SiteMemory::sizeOf).sum();
+    private static long sizeOf(WatchResponse response) {
+        return RESPONSE_BYTES
+                + response.getEventsList().stream()
+                        .mapToLong(SiteMemory::sizeOf)
+                        .sum();
     }
 
     @Override
@@ -118,9 +120,9 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
         }
         WatchToCommandPipeline pipeline = new WatchToCommandPipeline(UNLIMITED, 0, firstRevision - 1);
         while (hasRevision()) {
-            WatchResponse answer = kept.remove();
-            keptBytes -= sizeOf(answer);
-            pipeline.onAnswer(answer);
+            WatchResponse response = kept.remove();
+            keptBytes -= sizeOf(response);
+            pipeline.onResponse(response);
         }
         if (over || pipeline.end().isPresent()) {
             close();
@@ -130,14 +132,15 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
         return pipeline.takeCommands();
     }
 
-    /** Whether the buffer holds an answer that ends a revision or the watch. */
+    /** Whether the buffer holds a response that ends a revision or the watch. */
     private boolean hasRevision() {
         return kept.stream()
-                .anyMatch(answer -> answer.getCanceled() || (answer.getEventsCount() > 0 && !answer.getFragment()));
+                .anyMatch(response ->
+                        response.getCanceled() || (response.getEventsCount() > 0 && !response.getFragment()));
     }
 
     /**
-     * Hands the watch over to the follower. The first answer is delivered automatically, each further one after
+     * Hands the watch over to the follower. The first response is delivered automatically, each further one after
      * {@link #next}.
      *
      * @return null if the watch has ended, or does not start at the given revision
@@ -163,10 +166,10 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
         if (!wanted) {
             return;
         }
-        WatchResponse answer = kept.poll();
-        if (answer != null) {
+        WatchResponse response = kept.poll();
+        if (response != null) {
             wanted = false;
-            to.onAnswer(from, answer);
+            to.onResponse(from, response);
         } else if (!requested) {
             requested = true;
             from.next();

@@ -48,11 +48,14 @@ final class RevisionEventFetcher implements SourceWatch.Listener {
     }
 
     @Override
-    public void onAnswer(SourceWatch watch, WatchResponse answer) {
-        if (!answer.getCreated() && !answer.getCanceled() && answer.getEventsCount() == 0 && !answer.getFragment()) {
+    public void onResponse(SourceWatch watch, WatchResponse response) {
+        if (!response.getCreated()
+                && !response.getCanceled()
+                && response.getEventsCount() == 0
+                && !response.getFragment()) {
             changes.complete(Optional.of(List.of())); // a progress notification: the revision has no events
         }
-        pipeline.onAnswer(answer);
+        pipeline.onResponse(response);
         for (Follow first : pipeline.takeCommands()) {
             changes.complete(Optional.of(first.getEventsList()));
         }

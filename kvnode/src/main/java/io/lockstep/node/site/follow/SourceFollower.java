@@ -46,7 +46,7 @@ public final class SourceFollower implements AutoCloseable {
     private static final long COMPACTION_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * The source counts as disconnected after this long without an answer. Answers are frequent, because each member
+     * The source counts as disconnected after this long without a response. Responses are frequent, because each member
      * calls the source every second to bound its own staleness.
      */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -56,7 +56,7 @@ public final class SourceFollower implements AutoCloseable {
     private final WatchSilenceBackoff silence = new WatchSilenceBackoff();
     private final MaintenanceClock clock;
     /**
-     * The pool's queue needs no limit. At most one tick, one check and one watch answer are queued, plus the outcomes
+     * The pool's queue needs no limit. At most one tick, one check and one watch response are queued, plus the outcomes
      * of the commands in flight.
      */
     private final ThreadPoolExecutor pool = new ThreadPoolExecutor(

@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the source's keys for a copy, in answers of bounded size. etcd's API limits a read only by its number of keys,
- * and huge keys or values may follow tiny ones. So an answer that is too large is dropped unread, and fewer keys are
+ * Reads the source's keys for a copy, in responses of bounded size. etcd's API limits a read only by its number of keys,
+ * and huge keys or values may follow tiny ones. So a response that is too large is dropped unread, and fewer keys are
  * requested. Only the resync thread calls this class.
  */
 final class SourceKeyReader {
-    /** The size that answers should have. */
+    /** The size that responses should have. */
     static final int TARGET_BYTES = 1 << 20;
 
-    /** After an answer that was too large, the next requests ask for this part of its keys. */
+    /** After a response that was too large, the next requests ask for this part of its keys. */
     static final int SHRINK_FACTOR = 16;
 
     private static final int MAX_LISTED_KEYS = 5_000;
@@ -55,8 +55,8 @@ final class SourceKeyReader {
     }
 
     /** A list and several fetches share the buffer. A single key can't be split. */
-    private static int maxAnswerBytes(int keys) {
-        return keys == 1 ? SiteMemory.OF_PROCESS.answerBytes() : (int) (SiteMemory.OF_PROCESS.bufferBytes() / 6);
+    private static int maxResponseBytes(int keys) {
+        return keys == 1 ? SiteMemory.OF_PROCESS.responseBytes() : (int) (SiteMemory.OF_PROCESS.bufferBytes() / 6);
     }
 
     /** Returns the next page of keys without their values, and advances the ranges. Blocks. */
@@ -68,7 +68,7 @@ final class SourceKeyReader {
                 .setLimit(listedKeys)
                 .setKeysOnly(true)
                 .build();
-        int maxBytes = maxAnswerBytes(listedKeys);
+        int maxBytes = maxResponseBytes(listedKeys);
         RangeResponse page;
         try {
             page = BlockingWait.await(
@@ -90,10 +90,10 @@ final class SourceKeyReader {
     /** Fetches keys with their values. If that fails, see {@link #shouldShrink}. */
     CompletableFuture<List<KeyValue>> fetch(List<Wanted> keys, long revision) {
         List<RangeRequest> ranges = rangesOf(keys, revision);
-        int maxBytes = maxAnswerBytes(keys.size());
+        int maxBytes = maxResponseBytes(keys.size());
         return (refusesTxn ? readEach(ranges, maxBytes) : readAtOnce(ranges, maxBytes))
-                .thenApply(answers -> answers.stream()
-                        .flatMap(answer -> answer.getKvsList().stream())
+                .thenApply(responses -> responses.stream()
+                        .flatMap(response -> response.getKvsList().stream())
                         .toList());
     }
 
@@ -113,7 +113,7 @@ final class SourceKeyReader {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         ranges.forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
         return source.download(KVGrpc.getTxnMethod(), txn.build(), BlockingWait.TIMEOUT, maxBytes)
-                .thenApply(answer -> answer.getResponsesList().stream()
+                .thenApply(response -> response.getResponsesList().stream()
                         .map(ResponseOp::getResponseRange)
                         .toList())
                 .exceptionallyCompose(failure -> {
@@ -128,11 +128,12 @@ final class SourceKeyReader {
     }
 
     private CompletableFuture<List<RangeResponse>> readEach(List<RangeRequest> ranges, int maxBytes) {
-        List<CompletableFuture<RangeResponse>> answers = ranges.stream()
+        List<CompletableFuture<RangeResponse>> responses = ranges.stream()
                 .map(range -> read(range, maxBytes / ranges.size()))
                 .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+                .thenApply(
+                        all -> responses.stream().map(CompletableFuture::join).toList());
     }
 
     private CompletableFuture<RangeResponse> read(RangeRequest range, int maxBytes) {

@@ -47,7 +47,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
     private long sourceTimeline;
 
     /**
-     * Whether the timeline ids in watch answers can be checked. That is impossible behind a proxy that forwards only
+     * Whether the timeline ids in watch responses can be checked. That is impossible behind a proxy that forwards only
      * etcd's services.
      */
     private boolean namesTimelines;
@@ -55,8 +55,8 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
     /** Whether the source has accepted the watch. */
     private boolean accepted;
 
-    /** Whether the next answer of the watch has been requested from the source. */
-    private boolean awaitsAnswer = true;
+    /** Whether the next response of the watch has been requested from the source. */
+    private boolean awaitsResponse = true;
 
     private long movedNanos = System.nanoTime();
     private long movedBytes;
@@ -147,40 +147,41 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
     }
 
     @Override
-    public void onAnswer(SourceWatch from, WatchResponse answer) {
+    public void onResponse(SourceWatch from, WatchResponse response) {
         thread.execute(() -> {
             if (!stopped) {
-                accepted |= !answer.getCanceled();
-                awaitsAnswer = false;
+                accepted |= !response.getCanceled();
+                awaitsResponse = false;
                 movedNanos = System.nanoTime();
-                if (namesTimelines && !isOfKnownHistory(answer)) {
+                if (namesTimelines && !isOfKnownHistory(response)) {
                     recheckSource();
                 }
-                protectLikeTheSource(answer);
-                pipeline.onAnswer(answer);
+                protectLikeTheSource(response);
+                pipeline.onResponse(response);
                 proceed();
             }
         });
     }
 
     /** Holds back the response's changes until this site has the users that the source had when it made them. */
-    private void protectLikeTheSource(WatchResponse answer) {
+    private void protectLikeTheSource(WatchResponse response) {
         SiteRecord record = context.record();
-        if (answer.getAuthRevision() != 0 && !record.getSource().getProtection().getUsers()) {
+        if (response.getAuthRevision() != 0
+                && !record.getSource().getProtection().getUsers()) {
             recheckSource();
             return;
         }
         // A source that reports no auth revision may have changed its users at any time.
-        boolean isKnown = answer.hasAuthRevision() && answer.getAuthRevision() == authRevision;
+        boolean isKnown = response.hasAuthRevision() && response.getAuthRevision() == authRevision;
         if (!isKnown && context.local().site().getCopiesUsers()) {
-            authRevision = answer.getAuthRevision();
+            authRevision = response.getAuthRevision();
             order = CompletableFuture.allOf(order, context.local().copyUsers(context.source()));
         }
     }
 
-    private boolean isOfKnownHistory(WatchResponse answer) {
+    private boolean isOfKnownHistory(WatchResponse response) {
         long newestMark = context.termIdOf(Long.MAX_VALUE);
-        return answer.getTimeline() == sourceTimeline && (newestMark == 0 || answer.getMark() == newestMark);
+        return response.getTimeline() == sourceTimeline && (newestMark == 0 || response.getMark() == newestMark);
     }
 
     @Override
@@ -197,8 +198,8 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
             return;
         }
         pipeline.takeCommands().forEach(this::propose);
-        if (!awaitsAnswer && watch != null && pipeline.wantsMore()) {
-            awaitsAnswer = true;
+        if (!awaitsResponse && watch != null && pipeline.wantsMore()) {
+            awaitsResponse = true;
             if (resyncBuffer == null) {
                 watch.next();
             } else {
@@ -264,7 +265,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
         }
         SourceClient.Heard heard = context.source().heard();
         boolean isBehind = heard != null && heard.head().revision() > pipeline.last();
-        if (!awaitsAnswer || !isBehind || watched.receivedBytes() != movedBytes) {
+        if (!awaitsResponse || !isBehind || watched.receivedBytes() != movedBytes) {
             movedBytes = watched.receivedBytes();
             movedNanos = nowNanos;
         } else if (context.silence().expires(pipeline.last(), nowNanos - movedNanos)) {

@@ -13,13 +13,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the answers of a watch on all keys into commands: each revision of the source becomes one {@link Follow}, whole
+ * Turns the responses of a watch on all keys into commands: each revision of the source becomes one {@link Follow}, whole
  * and in order.
  *
- * <p><b>Problem.</b> A watch answers with events. One answer may hold many revisions, and a large revision may span
- * many answers. etcd has had bugs in which a watch silently skipped revisions.
+ * <p><b>Problem.</b> A watch answers with events. One response may hold many revisions, and a large revision may span
+ * many responses. etcd has had bugs in which a watch silently skipped revisions.
  *
- * <p><b>Rule.</b> A revision is complete when an event of a later one arrives, or at the end of an answer that is not a
+ * <p><b>Rule.</b> A revision is complete when an event of a later one arrives, or at the end of a response that is not a
  * fragment. Revisions must be consecutive. Anything else ends the pipeline (see {@link End}), but the revisions
  * completed before that are still proposed.
  *
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchToCommandPipeline {
     /**
      * @param maxCommands the maximum number of commands in flight
-     * @param maxBytes the heap of buffered events at which the pipeline stops requesting answers
+     * @param maxBytes the heap of buffered events at which the pipeline stops requesting responses
      * @param maxCommandBytes the maximum size of one revision's events, which must fit into one command
      * @param maxRevisionBytes the maximum heap that one revision's events may take
      */
@@ -104,22 +104,22 @@ final class WatchToCommandPipeline {
         this.window = limits.maxCommands();
     }
 
-    void onAnswer(WatchResponse answer) {
+    void onResponse(WatchResponse response) {
         if (end != null) {
             return;
         }
-        if (answer.getCanceled()) {
-            end = answer.getCompactRevision() != 0
-                    ? new End.TooFarBehind(answer.getCompactRevision())
-                    : new End.Interrupted(CallFailureMessages.ofWatch(answer.getCancelReason()));
+        if (response.getCanceled()) {
+            end = response.getCompactRevision() != 0
+                    ? new End.TooFarBehind(response.getCompactRevision())
+                    : new End.Interrupted(CallFailureMessages.ofWatch(response.getCancelReason()));
             return;
         }
-        for (Event event : answer.getEventsList()) {
+        for (Event event : response.getEventsList()) {
             if (!add(event)) {
                 return;
             }
         }
-        if (!answer.getFragment()) {
+        if (!response.getFragment()) {
             completeRevision();
         }
     }
@@ -168,7 +168,7 @@ final class WatchToCommandPipeline {
         return last;
     }
 
-    /** Whether the pipeline has space for another answer of the watch. */
+    /** Whether the pipeline has space for another response of the watch. */
     boolean wantsMore() {
         return end == null && !failed && heldBytes < limits.maxBytes();
     }
@@ -188,7 +188,7 @@ final class WatchToCommandPipeline {
         return commands;
     }
 
-    /** Ends the pipeline for a reason that does not come from a watch answer. The first reason wins. */
+    /** Ends the pipeline for a reason that does not come from a watch response. The first reason wins. */
     void endFor(End reason) {
         if (end == null) {
             end = reason;

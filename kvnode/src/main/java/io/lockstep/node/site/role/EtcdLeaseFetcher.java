@@ -23,16 +23,16 @@ import java.util.concurrent.CompletableFuture;
  * separate call.
  */
 final class EtcdLeaseFetcher {
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration RESPONSE = Duration.ofSeconds(3);
     private static final int QUESTIONS_AT_ONCE = 200;
 
     /**
      * Returns the leases without keys. The future fails with {@link io.grpc.StatusRuntimeException} if a call fails.
      */
     CompletableFuture<List<SourceLease>> of(SourceClient etcd, LocalSiteContext self) {
-        return etcd.download(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), ANSWER)
+        return etcd.download(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), RESPONSE)
                 .thenApplyAsync(
-                        answer -> withoutKeys(answer, self),
+                        response -> withoutKeys(response, self),
                         task -> DaemonThreads.newThread(task, "lockstep-site-leases")
                                 .start())
                 .thenCompose(unknown -> ask(etcd, unknown, new ArrayList<>()));
@@ -78,10 +78,10 @@ final class EtcdLeaseFetcher {
     private static CompletableFuture<SourceLease> ask(SourceClient etcd, long id) {
         LeaseTimeToLiveRequest request =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).build();
-        return etcd.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, ANSWER)
-                .thenApply(answer -> SourceLease.newBuilder()
+        return etcd.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, RESPONSE)
+                .thenApply(response -> SourceLease.newBuilder()
                         .setId(id)
-                        .setTtl(answer.getTTL() < 0 ? 0 : answer.getGrantedTTL())
+                        .setTtl(response.getTTL() < 0 ? 0 : response.getGrantedTTL())
                         .build());
     }
 }

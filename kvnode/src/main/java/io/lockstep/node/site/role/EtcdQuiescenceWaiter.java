@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * revision has stayed the same for 5 s.
  */
 final class EtcdQuiescenceWaiter {
-    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration RESPONSE = Duration.ofSeconds(1);
     private static final long PAUSE_MILLIS = 200;
     /** The error message names this many keys, which is enough to recognise a writer. */
     private static final int NAMED_KEYS = 3;
@@ -45,7 +45,7 @@ final class EtcdQuiescenceWaiter {
      */
     CompletableFuture<PlannedSwitchover.Yielded> awaitQuiescence(SourceClient etcd, long deadlineNanos) {
         long askedNanos = System.nanoTime();
-        return etcd.head(ANSWER)
+        return etcd.head(RESPONSE)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(PlannedSwitchover.unreachable(failure)))
                 .thenCompose(head -> {
                     long now = System.nanoTime();

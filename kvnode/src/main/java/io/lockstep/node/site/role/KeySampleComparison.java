@@ -30,7 +30,7 @@ final class KeySampleComparison {
 
     /** A read to send to the source, and this site's own result for it. */
     private record Probe(RangeRequest.Builder read, List<KeyValue> expected) {
-        /** etcd 3.7 leaves the leases out of an answer without values. */
+        /** etcd 3.7 leaves the leases out of a response without values. */
         boolean matches(List<KeyValue> found) {
             return read.getKeysOnly() ? withoutLeases(found).equals(withoutLeases(expected)) : found.equals(expected);
         }
@@ -87,8 +87,8 @@ final class KeySampleComparison {
         // refuse a linearizable read.
         RangeRequest read =
                 probe.read().setRevision(revision).setSerializable(true).build();
-        return source.download(KVGrpc.getRangeMethod(), read, SourceClient.ANSWER_TIMEOUT)
-                .thenApply(answer -> probe.matches(answer.getKvsList()) ? Content.SAME : Content.DIFFERENT)
+        return source.download(KVGrpc.getRangeMethod(), read, SourceClient.RESPONSE_TIMEOUT)
+                .thenApply(response -> probe.matches(response.getKvsList()) ? Content.SAME : Content.DIFFERENT)
                 .exceptionallyCompose(
                         failure -> CallFailureMessages.reason(failure).equals(KvError.COMPACTED.text())
                                 ? CompletableFuture.completedFuture(Content.NOT_COMPARED)

@@ -33,9 +33,9 @@ import java.util.function.Function;
  * do so at once: the first command wins, and the others are rejected.
  */
 public final class PlannedSwitchover {
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration RESPONSE = Duration.ofSeconds(3);
 
-    /** The most that a lease, and that all the rest, take in the source's answer. */
+    /** The most that a lease, and that all the rest, take in the source's response. */
     private static final int LEASE_BYTES = 17;
 
     private static final int RECORD_BYTES = 256 << 10;
@@ -88,10 +88,10 @@ public final class PlannedSwitchover {
         // The source has checked that its leases fit, but may have granted more before it yielded.
         StandbyCapacity capacity = self.setup().capacity();
         int maxBytes = Ints.saturatedCast(RECORD_BYTES + LEASE_BYTES * capacity.maxLeasesOfSwitch());
-        return source.download(SitesGrpc.getLeasesMethod(), SiteLeasesRequest.getDefaultInstance(), ANSWER, maxBytes)
-                .handle((answer, failure) -> {
+        return source.download(SitesGrpc.getLeasesMethod(), SiteLeasesRequest.getDefaultInstance(), RESPONSE, maxBytes)
+                .handle((response, failure) -> {
                     if (failure == null) {
-                        return decide(source, here, yielded(answer, here), deadlineNanos);
+                        return decide(source, here, yielded(response, here), deadlineNanos);
                     }
                     if (!isSame(self.state(), here)) {
                         return prepare(deadlineNanos); // another call changed the role: start over
@@ -124,25 +124,25 @@ public final class PlannedSwitchover {
                 : new KvException.Failed(KvError.SOURCE_UNREACHABLE, CallFailureMessages.reason(failure));
     }
 
-    private Yielded yielded(SiteLeasesResponse answer, SiteState here) {
+    private Yielded yielded(SiteLeasesResponse response, SiteState here) {
         Site site = here.record().getSource().toBuilder()
                 .clearProtection()
                 .clearGuarded()
-                .setClusterId(answer.getHeader().getClusterId())
+                .setClusterId(response.getHeader().getClusterId())
                 .build();
         return new Yielded(
                 new SiteState(
                         site,
-                        answer.getHeader().getRevision(),
-                        answer.getRecord(),
+                        response.getHeader().getRevision(),
+                        response.getRecord(),
                         SiteFitness.getDefaultInstance(),
                         false),
-                leasesOf(answer));
+                leasesOf(response));
     }
 
-    private synchronized List<SourceLease> leasesOf(SiteLeasesResponse answer) {
+    private synchronized List<SourceLease> leasesOf(SiteLeasesResponse response) {
         List<SourceLease> received = Lists.transform(
-                answer.getLeasesList(),
+                response.getLeasesList(),
                 lease -> SourceLease.newBuilder()
                         .setId(lease.getId())
                         .setTtl(lease.getTtl())
@@ -178,7 +178,7 @@ public final class PlannedSwitchover {
                     "this site has yielded to " + source.name() + ", or has aborted the switch");
         }
         // The source reports that it still leads, but the member that answered may lag. Check with a linearizable call.
-        return client.head(ANSWER)
+        return client.head(RESPONSE)
                 .handle((head, notLeading) -> head != null
                         ? RemoteSiteDescriptions.<SetSite>refused(
                                 "the site that this one follows still accepts writes: make it"

@@ -18,7 +18,7 @@ final class QuiescenceTimer {
     private long answeredNanos;
 
     /**
-     * Whether the etcd's revision has stayed the same for long enough. The time is measured from the first answer with
+     * Whether the etcd's revision has stayed the same for long enough. The time is measured from the first response with
      * this revision to the start of the latest poll that returned it.
      */
     synchronized boolean isQuiescent(long newest, long askedNanos, long nowNanos) {

@@ -26,7 +26,7 @@ final class RemoteSitePoller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteSitePoller.class);
 
     /** How long this member's first write waits for the other site to answer. */
-    private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final Duration RESPONSE = Duration.ofSeconds(2);
 
     /** The minimum time between two polls of the other site, however many calls wait for its confirmation. */
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -64,13 +64,14 @@ final class RemoteSitePoller implements AutoCloseable {
     CompletableFuture<?> ask(long nowNanos) {
         if (asking == null || (asking.isDone() && nowNanos - askedNanos >= MIN_PAUSE_NANOS)) {
             askedNanos = nowNanos;
-            // Ask for a linearizable read only if the answer counts as a confirmation for the site lease. A stale read
+            // Ask for a linearizable read only if the response counts as a confirmation for the site lease. A stale
+            // read
             // works even if the other site has lost its majority, and still shows which site leads.
             SiteStatusRequest request =
                     SiteStatusRequest.newBuilder().setLinearizable(fence.isOn()).build();
-            asking = client.status(request, ANSWER)
+            asking = client.status(request, RESPONSE)
                     .thenCompose(status ->
-                            onAnswer(RemoteSiteDescriptions.state(status, SiteEndpoints.current(listed)), nowNanos))
+                            onResponse(RemoteSiteDescriptions.state(status, SiteEndpoints.current(listed)), nowNanos))
                     .exceptionally(failure -> {
                         LOG.debug(
                                 "{} did not answer: {}",
@@ -83,9 +84,9 @@ final class RemoteSitePoller implements AutoCloseable {
         return asking;
     }
 
-    private CompletableFuture<?> onAnswer(SiteState other, long questionNanos) {
+    private CompletableFuture<?> onResponse(SiteState other, long questionNanos) {
         SiteState here = self.state();
-        fence.onAnswer(here, other, questionNanos);
+        fence.onResponse(here, other, questionNanos);
         Verdict verdict = CompetingLeaderRules.verdict(here, listed, other);
         if (verdict != Verdict.STOP_IT) {
             pollResult = seen(verdict, here, other);
@@ -120,8 +121,8 @@ final class RemoteSitePoller implements AutoCloseable {
                 .setStandby(here.site())
                 .setLeads(here.record())
                 .build();
-        return client.call(SitesGrpc.getRegisterMethod(), demand, ANSWER).handle((answer, failure) -> {
-            boolean hasStopped = answer != null && answer.getRecord().getRole() != SiteRecord.Role.LEADS;
+        return client.call(SitesGrpc.getRegisterMethod(), demand, RESPONSE).handle((response, failure) -> {
+            boolean hasStopped = response != null && response.getRecord().getRole() != SiteRecord.Role.LEADS;
             String refusal = failure == null ? "" : CallFailureMessages.reason(failure);
             pollResult = hasStopped
                     ? PollResult.NOTHING

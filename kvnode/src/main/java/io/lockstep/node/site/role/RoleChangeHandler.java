@@ -41,7 +41,7 @@ import java.util.function.Consumer;
  * returns the change to propose. If its future fails with a {@link KvException}, the role is unchanged.
  */
 public class RoleChangeHandler {
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration RESPONSE = Duration.ofSeconds(3);
     private static final SiteStatusRequest THOROUGH = SiteStatusRequest.newBuilder()
             .setLinearizable(true)
             .setLinkOfLeader(true)
@@ -60,17 +60,17 @@ public class RoleChangeHandler {
         List<String> endpoints = request.getEndpointsList();
         return others.withClient(
                 endpoints,
-                client -> SiteStatusProbe.probe(client, endpoints, ANSWER)
+                client -> SiteStatusProbe.probe(client, endpoints, RESPONSE)
                         .thenCompose(new SourceProtectionProbe(self, client, Protection.getDefaultInstance())::complete)
-                        .thenCompose(look -> follow(request, client, look, warn)));
+                        .thenCompose(probe -> follow(request, client, probe, warn)));
     }
 
     private CompletableFuture<SetSite> follow(
-            FollowSiteRequest given, SourceClient client, SiteProbeResult look, Consumer<String> warn) {
-        SiteState source = look.site();
+            FollowSiteRequest given, SourceClient client, SiteProbeResult probe, Consumer<String> warn) {
+        SiteState source = probe.site();
         if (source == null) {
             throw RemoteSiteDescriptions.refusal(RemoteSiteDescriptions.name(given.getEndpointsList())
-                    + " can't be asked which site it is: " + look.why());
+                    + " can't be asked which site it is: " + probe.why());
         }
         SiteState here;
         boolean hasKeys;
@@ -81,7 +81,7 @@ public class RoleChangeHandler {
         FollowSiteRequest request = StandbyAuthRules.protect(here, source, given, self.hasUsers());
         SetSite change = FollowRequestRules.follow(here, source, request, hasKeys);
         StandbyAuthRules.notice(here, source, request).ifPresent(warn);
-        return StandbyAuthRules.willCopyUsers(here, request) && look.serves()
+        return StandbyAuthRules.willCopyUsers(here, request) && probe.serves()
                 ? SourceUserCopier.requireAllowed(client).thenApply(allowed -> change)
                 : CompletableFuture.completedFuture(change);
     }
@@ -110,7 +110,7 @@ public class RoleChangeHandler {
         List<String> endpoints = successor.getEndpointsList();
         return others.withClient(
                 endpoints,
-                client -> client.status(THOROUGH, ANSWER).handle((status, failure) -> {
+                client -> client.status(THOROUGH, RESPONSE).handle((status, failure) -> {
                     if (failure != null && CallFailureMessages.reason(failure).equals(KvError.NO_LEADER.text())) {
                         throw new KvException.Failed(KvError.SITE_NOT_READY, "it has no leader at the moment");
                     }
@@ -152,7 +152,7 @@ public class RoleChangeHandler {
                 .build();
         return others.withClient(
                         SiteEndpoints.current(source),
-                        client -> client.call(SitesGrpc.getRegisterMethod(), request, ANSWER))
+                        client -> client.call(SitesGrpc.getRegisterMethod(), request, RESPONSE))
                 .handle((done, failure) -> failure == null || SourceClient.codeOf(failure) == Status.Code.UNIMPLEMENTED
                         ? ""
                         : RemoteSiteDescriptions.name(source) + " was not notified ("
@@ -192,8 +192,8 @@ public class RoleChangeHandler {
         if (self.setup().lease().isZero() || endpoints.isEmpty()) {
             return CompletableFuture.completedFuture(change);
         }
-        return others.probe(endpoints, ANSWER.dividedBy(2)).thenApply(look -> {
-            SiteLeaseFence.objection(here, look).ifPresent(why -> {
+        return others.probe(endpoints, RESPONSE.dividedBy(2)).thenApply(probe -> {
+            SiteLeaseFence.objection(here, probe).ifPresent(why -> {
                 throw RemoteSiteDescriptions.refusal(why);
             });
             return change;

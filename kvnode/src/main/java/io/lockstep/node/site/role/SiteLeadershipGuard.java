@@ -67,7 +67,7 @@ public final class SiteLeadershipGuard implements AutoCloseable {
 
     /**
      * Runs the work, but only after this member's first check of the other sites. That check waits until the member has
-     * caught up with the log, and then up to 2 s for their answers.
+     * caught up with the log, and then up to 2 s for their responses.
      */
     public <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work) {
         return checked

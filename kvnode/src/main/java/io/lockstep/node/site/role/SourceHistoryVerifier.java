@@ -55,23 +55,23 @@ public final class SourceHistoryVerifier {
             sample = new KeySampleComparison(view);
         }
         return SiteStatusProbe.probe(
-                        client, SiteEndpoints.current(here.record().getSource()), SourceClient.ANSWER_TIMEOUT)
+                        client, SiteEndpoints.current(here.record().getSource()), SourceClient.RESPONSE_TIMEOUT)
                 .thenCompose(new SourceProtectionProbe(
                         self, client, here.record().getSource().getProtection())::complete)
-                .thenCompose(look -> {
-                    SiteState source = look.site();
+                .thenCompose(probe -> {
+                    SiteState source = probe.site();
                     if (source == null) {
-                        throw new FollowException(look.failure());
+                        throw new FollowException(probe.failure());
                     }
                     source.tooOld().ifPresent(why -> {
                         throw new FollowException(why);
                     });
-                    Step step = SourceHistoryRules.check(here, source, look.serves());
+                    Step step = SourceHistoryRules.check(here, source, probe.serves());
                     boolean hasContent = here.revision() > TimelineLists.EMPTY
                             && !here.record().getCopyFirst();
                     CompletableFuture<SourceHeadRevision> checked = step instanceof Step.Proceed && hasContent
                             ? sample.compareWith(client)
-                                    .thenCompose(found -> take(withContent(here, look, found), here, source))
+                                    .thenCompose(found -> take(withContent(here, probe, found), here, source))
                             : take(step, here, source);
                     CompletableFuture<SourceHeadRevision> registered = StandbyRegistration.isPossibleAt(source)
                             ? checked.thenCompose(head -> registration
@@ -104,8 +104,8 @@ public final class SourceHistoryVerifier {
         });
     }
 
-    private static Step withContent(SiteState here, SiteProbeResult look, SourceHistoryRules.Content found) {
-        return SourceHistoryRules.check(here, Objects.requireNonNull(look.site()), look.serves(), found);
+    private static Step withContent(SiteState here, SiteProbeResult probe, SourceHistoryRules.Content found) {
+        return SourceHistoryRules.check(here, Objects.requireNonNull(probe.site()), probe.serves(), found);
     }
 
     private CompletableFuture<SourceHeadRevision> take(Step step, SiteState here, SiteState source) {

@@ -23,19 +23,19 @@ import java.util.concurrent.CompletableFuture;
  * @param known what this site has stored about the source's protection
  */
 record SourceProtectionProbe(LocalSiteContext self, SourceClient client, Protection known) {
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration RESPONSE = Duration.ofSeconds(3);
 
     /** Adds the protection to the result. If an etcd does not tell, it counts as silent. The future never fails. */
-    CompletableFuture<SiteProbeResult> complete(SiteProbeResult look) {
-        SiteState source = look.site();
+    CompletableFuture<SiteProbeResult> complete(SiteProbeResult probe) {
+        SiteState source = probe.site();
         if (source == null || source.protection().hasCertificates()) {
-            return CompletableFuture.completedFuture(look);
+            return CompletableFuture.completedFuture(probe);
         }
         CompletableFuture<Boolean> hasAuth = source.isEtcd()
                 ? etcdHasAuth()
                 : CompletableFuture.completedFuture(source.fitness().getAuthEnabled());
         return hasAuth.handle((users, failure) -> failure == null
-                ? SiteProbeResult.at(with(source, users), look.serves())
+                ? SiteProbeResult.at(with(source, users), probe.serves())
                 : new SiteProbeResult(SiteProbeResult.Reachability.SILENT, null, CallFailureMessages.reason(failure)));
     }
 
@@ -51,7 +51,7 @@ record SourceProtectionProbe(LocalSiteContext self, SourceClient client, Protect
 
     /** With auth, etcd may show its status only to root. */
     private CompletableFuture<Boolean> etcdHasAuth() {
-        return client.call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance(), ANSWER)
+        return client.call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance(), RESPONSE)
                 .thenApply(AuthStatusResponse::getEnabled)
                 .exceptionallyCompose(failure -> switch (SourceClient.codeOf(failure)) {
                     case PERMISSION_DENIED -> CompletableFuture.completedFuture(true);
@@ -68,7 +68,7 @@ record SourceProtectionProbe(LocalSiteContext self, SourceClient client, Protect
         if (known.getUsers()) {
             return CompletableFuture.completedFuture(true);
         }
-        return client.call(AuthGrpc.getAuthenticateMethod(), AuthenticateRequest.getDefaultInstance(), ANSWER)
+        return client.call(AuthGrpc.getAuthenticateMethod(), AuthenticateRequest.getDefaultInstance(), RESPONSE)
                 .thenApply(token -> true)
                 .exceptionallyCompose(failure -> {
                     Status status = Status.fromThrowable(KvException.causeOf(failure));

@@ -53,7 +53,7 @@ public record SourceShareCopier(LocalSiteContext self, SourceClient source) {
         if (!SiteRecords.followedTermIds(record).isEmpty()) {
             SharedRowsRequest request =
                     SharedRowsRequest.newBuilder().addAllKnown(known).build();
-            return source.download(SitesGrpc.getSharedRowsMethod(), request, SourceClient.ANSWER_TIMEOUT);
+            return source.download(SitesGrpc.getSharedRowsMethod(), request, SourceClient.RESPONSE_TIMEOUT);
         }
         // The source has no term ids, as with an etcd. Copies from an earlier source would fall behind their keys.
         SharedRowsResponse.Builder none = SharedRowsResponse.newBuilder()

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class SourceSitePoller {
     private static final Logger LOG = LoggerFactory.getLogger(SourceSitePoller.class);
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration RESPONSE = Duration.ofSeconds(3);
     private static final long TAKE_OVER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final BooleanSupplier isLeader;
@@ -124,11 +124,11 @@ public final class SourceSitePoller {
                     .prepare(true, 0, System.nanoTime() + TAKE_OVER_NANOS)
                     .thenCompose(self::propose);
         }
-        return others.probeSource(here.record(), ANSWER)
-                .thenCompose(look -> withProtection(look, here))
-                .thenCompose(look -> others.probeAll(NextSourceSelector.candidates(here, look), ANSWER)
+        return others.probeSource(here.record(), RESPONSE)
+                .thenCompose(probe -> withProtection(probe, here))
+                .thenCompose(probe -> others.probeAll(NextSourceSelector.candidates(here, probe), RESPONSE)
                         .thenApply(rest -> new OperatorAdvice(
-                                here, look, rest, follower.status().getNewestRevision())))
+                                here, probe, rest, follower.status().getNewestRevision())))
                 .thenCompose(advice -> {
                     PollResult before = current();
                     pollResult = new PollResult(
@@ -143,29 +143,29 @@ public final class SourceSitePoller {
                 });
     }
 
-    private CompletableFuture<SiteProbeResult> withProtection(SiteProbeResult look, SiteState here) {
+    private CompletableFuture<SiteProbeResult> withProtection(SiteProbeResult probe, SiteState here) {
         Protection known = here.record().getSource().getProtection();
         return others.client()
-                .map(client -> new SourceProtectionProbe(self, client, known).complete(look))
-                .orElseGet(() -> CompletableFuture.completedFuture(look));
+                .map(client -> new SourceProtectionProbe(self, client, known).complete(probe))
+                .orElseGet(() -> CompletableFuture.completedFuture(probe));
     }
 
     /** Whether another cluster may have responded. One that refuses this site's credentials does not show its id. */
-    private static boolean mayBeStranger(SiteState here, SiteProbeResult look) {
-        SiteState source = look.site();
+    private static boolean mayBeStranger(SiteState here, SiteProbeResult probe) {
+        SiteState source = probe.site();
         return source == null
-                ? look.reach() == SiteProbeResult.Reachability.REFUSES
+                ? probe.reach() == SiteProbeResult.Reachability.REFUSES
                 : source.clusterId() != here.record().getSource().getClusterId()
-                        && SourceHistoryRules.check(here, source, look.serves()) instanceof Step.Refuse;
+                        && SourceHistoryRules.check(here, source, probe.serves()) instanceof Step.Refuse;
     }
 
     /** A watch may continue when the source enables auth, so this site must end it unless it has the users. */
-    private void checkAuth(SiteProbeResult look) {
+    private void checkAuth(SiteProbeResult probe) {
         SiteState here = self.state();
-        SiteState source = look.site();
+        SiteState source = probe.site();
         Optional<String> hold = StandbyAuthRules.hold(here);
-        if (StandbyAuthRules.stopsFor(here, look)) {
-            follower.interrupt(look.failure());
+        if (StandbyAuthRules.stopsFor(here, probe)) {
+            follower.interrupt(probe.failure());
         } else if (StandbyAuthRules.needsUsersFirst(here)) {
             if (source != null && source.leads() && source.fitness().getAuthEnabled() && !usersProblem.isEmpty()) {
                 follower.interrupt(usersProblem);

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  * message. One copy runs at a time, so that a slow one can't bring back older users. Any thread may call.
  */
 public final class SourceUserCopier {
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration RESPONSE = Duration.ofSeconds(3);
     private static final String NOT_COPIED = "the users can't be copied: ";
 
     private final LocalSiteContext self;
@@ -51,7 +51,7 @@ public final class SourceUserCopier {
 
     /** Fails with SITE_REFUSED if the source denies this site its users. Stores nothing. */
     static CompletableFuture<?> requireAllowed(SourceClient source) {
-        return source.call(SitesGrpc.getUsersMethod(), SiteUsersRequest.getDefaultInstance(), ANSWER)
+        return source.call(SitesGrpc.getUsersMethod(), SiteUsersRequest.getDefaultInstance(), RESPONSE)
                 .exceptionally(failure -> {
                     advice(failure).ifPresent(advice -> {
                         throw RemoteSiteDescriptions.refusal(NOT_COPIED + advice
@@ -108,25 +108,25 @@ public final class SourceUserCopier {
         }
         SiteUsersRequest request =
                 SiteUsersRequest.newBuilder().setKnownDigest(digest(own)).build();
-        return source.download(SitesGrpc.getUsersMethod(), request, ANSWER)
-                .thenCompose(answer -> store(record, answer))
+        return source.download(SitesGrpc.getUsersMethod(), request, RESPONSE)
+                .thenCompose(response -> store(record, response))
                 .exceptionally(failure -> NOT_COPIED + advice(failure).orElseThrow(() -> FollowException.of(failure)));
     }
 
-    private CompletableFuture<String> store(SiteRecord record, SiteUsersResponse answer) {
-        if (answer.getHeader().getClusterId() != record.getSource().getClusterId()) {
+    private CompletableFuture<String> store(SiteRecord record, SiteUsersResponse response) {
+        if (response.getHeader().getClusterId() != record.getSource().getClusterId()) {
             throw new FollowException("another cluster answers at the source's address");
         }
-        if (!answer.hasUsers()) {
+        if (!response.hasUsers()) {
             return CompletableFuture.completedFuture("");
         }
         try (ReadView view = self.views().get()) {
-            if (!StandbyAuthRules.mayStore(view.site(), view.permissions().enabled(), answer.getUsers())) {
+            if (!StandbyAuthRules.mayStore(view.site(), view.permissions().enabled(), response.getUsers())) {
                 return CompletableFuture.completedFuture("");
             }
             Optional<String> objection = self.setup()
                     .capacity()
-                    .objectionToUsers(view.permissions().heapBytes(), AuthMemory.bytesOf(answer.getUsers()));
+                    .objectionToUsers(view.permissions().heapBytes(), AuthMemory.bytesOf(response.getUsers()));
             if (objection.isPresent()) {
                 return CompletableFuture.completedFuture(NOT_COPIED + objection.get());
             }
@@ -134,7 +134,7 @@ public final class SourceUserCopier {
         return self.propose(Command.newBuilder()
                         .setCopyUsers(CopyUsers.newBuilder()
                                 .setEpoch(record.getEpoch())
-                                .setUsers(answer.getUsers())))
+                                .setUsers(response.getUsers())))
                 .thenApply(done -> "");
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * See {@link PromotionRules}.
  */
 public final class StandbyPromotion {
-    private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final Duration RESPONSE = Duration.ofSeconds(2);
 
     private final LocalSiteContext self;
     private final RemoteSiteClients others;
@@ -52,21 +52,21 @@ public final class StandbyPromotion {
             StandbyAuthRules.requireFitToLead(here);
         }
         CompletableFuture<List<SiteProbeResult>> rest =
-                others.probeAll(SiteRecords.sitesKnownTo(here.record()), ANSWER);
-        return others.probeSource(here.record(), ANSWER)
-                .thenCompose(look -> rest.thenCompose(looks -> {
+                others.probeAll(SiteRecords.sitesKnownTo(here.record()), RESPONSE);
+        return others.probeSource(here.record(), RESPONSE)
+                .thenCompose(probe -> rest.thenCompose(probes -> {
                     if (!force && !here.record().getPromoting()) {
-                        if (canTakeOver(here, look.site())) {
+                        if (canTakeOver(here, probe.site())) {
                             return switchover.prepare(deadlineNanos); // finish the planned switch: it loses nothing
                         }
-                        PromotionRules.objection(here, look, heardRevision)
-                                .or(() -> PromotionRules.objection(here, looks))
+                        PromotionRules.objection(here, probe, heardRevision)
+                                .or(() -> PromotionRules.objection(here, probes))
                                 .ifPresent(why -> {
                                     throw RemoteSiteDescriptions.refusal(why);
                                 });
                     }
                     List<SiteProbeResult> all =
-                            Stream.concat(Stream.of(look), looks.stream()).toList();
+                            Stream.concat(Stream.of(probe), probes.stream()).toList();
                     return self.propose(PromotionRules.stopConfirming(here))
                             .thenCompose(stopped -> lead(all, deadlineNanos));
                 }));
@@ -88,7 +88,7 @@ public final class StandbyPromotion {
                 && SwitchoverRules.obstacle(here, source).isEmpty();
     }
 
-    private CompletableFuture<SetSite> lead(List<SiteProbeResult> looks, long deadlineNanos) {
+    private CompletableFuture<SetSite> lead(List<SiteProbeResult> probes, long deadlineNanos) {
         SiteState here = self.state();
         if (here.leads()) {
             return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
@@ -97,9 +97,9 @@ public final class StandbyPromotion {
             String waits =
                     "the promotion waits " + TimeUnit.NANOSECONDS.toMillis(SiteLeaseFence.waitNanos(here.record()))
                             + " ms for the lease of the other site, and then completes by itself";
-            return self.retryLater(deadlineNanos, waits, () -> lead(looks, deadlineNanos));
+            return self.retryLater(deadlineNanos, waits, () -> lead(probes, deadlineNanos));
         }
         return self.undoCopy(here.record(), deadlineNanos)
-                .thenApply(undone -> PromotionRules.promote(here, looks, self.freshTimeline()));
+                .thenApply(undone -> PromotionRules.promote(here, probes, self.freshTimeline()));
     }
 }

@@ -9,7 +9,7 @@ import io.lockstep.proto.timeline.SiteHistoryRelation;
 
 /**
  * Decides whether this site may follow the site that an operator names, and whether it must first copy that site's
- * keys. Pure.
+ * keys. The class has no state and no side effects.
  */
 public final class FollowRequestRules {
     private FollowRequestRules() {}
@@ -23,8 +23,8 @@ public final class FollowRequestRules {
         requirePossible(here, source, request);
         boolean force = request.getForce() || request.getKeepChanges();
         boolean copyFirst = needsCopy(here, source, force);
-        boolean isOrdered = copyFirst && (force || !continuesOrderedCopy(here, source));
-        if (isOrdered) {
+        boolean ordersNewCopy = copyFirst && (force || !continuesOrderedCopy(here, source));
+        if (ordersNewCopy) {
             requireCopyIsPossible(here, source, force, hasKeys);
         }
         if (request.getKeepChanges()) {
@@ -40,13 +40,14 @@ public final class FollowRequestRules {
         if (request.hasWithUsers()) {
             terms.setCopiesUsers(request.getWithUsers());
         }
-        follow.setTerms(isOrdered ? terms.setOrderedCopy(source.history()) : terms);
+        follow.setTerms(ordersNewCopy ? terms.setOrderedCopy(source.history()) : terms);
         return here.change().setFollow(follow).build();
     }
 
     /**
-     * Returns the change that stops this site's writes. It says whether shared prefixes will be dropped, so that it is
-     * rejected if they would block the later request to follow.
+     * Returns the change that stops this site's writes, so that its own changes can be saved before it follows. The change
+     * also states whether following will drop shared prefixes. If those would make the later request to follow fail, this
+     * change is rejected already, and the site keeps taking writes.
      */
     private static SetSite stopWrites(SiteState here, SiteState source) {
         SetSite.Builder change = CompetingLeaderRules.stepDown(here, source.site(), source.epoch()).toBuilder();
@@ -72,9 +73,9 @@ public final class FollowRequestRules {
     }
 
     private static boolean needsCopy(SiteState here, SiteState source, boolean force) {
-        boolean isKnown = isSource(here, source);
-        if (isKnown && force && source.revision() > here.revision()) {
-            return true; // only a copy may fix stalled replication
+        boolean isCurrentSource = isSource(here, source);
+        if (isCurrentSource && force && source.revision() > here.revision()) {
+            return true; // The operator forces a copy, because replication from this source may be stuck.
         }
         if (continuesOrderedCopy(here, source)) {
             return true;
@@ -83,11 +84,12 @@ public final class FollowRequestRules {
         if (kind == SiteHistoryRelation.Kind.BEHIND) {
             // The keys of an unfinished copy may come from another store. They can be kept only if they are known to
             // belong to this source's history.
-            boolean areDescribed = !here.record().getCopyFirst() && (isKnown || here.sharesTimelineWith(source));
-            return here.record().getCopiedRevision() > 0 && !areDescribed;
+            boolean copiedKeysBelongToSource =
+                    !here.record().getCopyFirst() && (isCurrentSource || here.sharesTimelineWith(source));
+            return here.record().getCopiedRevision() > 0 && !copiedKeysBelongToSource;
         }
         return kind != SiteHistoryRelation.Kind.UNKNOWN
-                || !isKnown
+                || !isCurrentSource
                 || here.record().getCopyFirst()
                 || source.revision() < here.revision();
     }
@@ -109,7 +111,7 @@ public final class FollowRequestRules {
         SiteHistoryRelation relation = here.relationTo(source);
         boolean hasOwn = relation.sharedRevision() > 0 ? relation.hasOwnChanges() : hasKeys;
         if (hasOwn && !force) {
-            throw RemoteSiteDescriptions.refusal("this site has keys of its own" + afterWhich(relation)
+            throw RemoteSiteDescriptions.refusal("this site has keys of its own" + describeOwnChanges(relation)
                     + "; with --force it saves them in a file, and becomes a copy of " + source.name());
         }
         if (source.revision() == here.revision()) {
@@ -117,16 +119,17 @@ public final class FollowRequestRules {
                     + ", and a copy needs a newer one: write any key at " + source.name() + " first");
         }
         if (source.revision() < here.revision()) {
-            throw RemoteSiteDescriptions.refusal("revisions can't go back: this site is at " + here.revision()
-                    + ", the other one" + " only at " + source.revision() + "; " + wayAbove(here, source));
+            throw RemoteSiteDescriptions.refusal(
+                    "revisions can't go back: this site is at " + here.revision() + ", the other one only at "
+                            + source.revision() + "; " + adviceToRaiseSourceRevision(here, source));
         }
     }
 
     /**
-     * Returns advice on how to get the source's revision above this site's. A replaced site may be billions of
-     * revisions ahead, so waiting helps only after a drill.
+     * Returns advice on how to raise the source's revision above this site's. After a drill, this site is only a little
+     * ahead, so it is enough to wait. A site that was replaced may be billions of revisions ahead.
      */
-    private static String wayAbove(SiteState here, SiteState source) {
+    private static String adviceToRaiseSourceRevision(SiteState here, SiteState source) {
         boolean isReplaced =
                 here.record().getRole() == Role.SUPERSEDED || (here.leads() && source.epoch() > here.epoch());
         return isReplaced && here.sharesTimelineWith(source)
@@ -135,7 +138,7 @@ public final class FollowRequestRules {
                         + " again with empty data directories";
     }
 
-    private static String afterWhich(SiteHistoryRelation relation) {
+    private static String describeOwnChanges(SiteHistoryRelation relation) {
         return relation.sharedRevision() == 0 ? "" : ", which changed after revision " + relation.sharedRevision();
     }
 }

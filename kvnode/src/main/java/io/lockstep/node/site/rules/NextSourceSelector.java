@@ -22,9 +22,9 @@ public final class NextSourceSelector {
     private NextSourceSelector() {}
 
     /** Returns the sites to ask: the one that the source names, and the others that this site knows. */
-    public static List<Site> candidates(SiteState here, SiteProbeResult look) {
-        SiteState source = look.site();
-        if (look.serves() || (source != null && source.follows(here))) {
+    public static List<Site> candidates(SiteState here, SiteProbeResult probe) {
+        SiteState source = probe.site();
+        if (probe.serves() || (source != null && source.follows(here))) {
             return List.of();
         }
         List<Site> sites = new ArrayList<>();
@@ -39,12 +39,12 @@ public final class NextSourceSelector {
      * Returns the site that leads in place of the source, if any. That is the site to which the source has handed over,
      * or a leading site with the same history and a higher epoch.
      */
-    static Optional<SiteState> leader(SiteState here, SiteProbeResult look, List<SiteProbeResult> candidates) {
+    static Optional<SiteState> leader(SiteState here, SiteProbeResult probe, List<SiteProbeResult> candidates) {
         return candidates.stream()
                 .filter(SiteProbeResult::serves)
                 .flatMap(candidate -> Stream.ofNullable(candidate.site()))
                 .filter(other ->
-                        isNamedBy(look.site(), other) || (isRelated(here, other) && other.epoch() > here.epoch()))
+                        isNamedBy(probe.site(), other) || (isRelated(here, other) && other.epoch() > here.epoch()))
                 .findFirst();
     }
 
@@ -57,12 +57,12 @@ public final class NextSourceSelector {
     }
 
     /** Returns the change that makes this site follow the leader, or none if an operator has to decide. */
-    public static SetSite follow(SiteState here, SiteProbeResult look, SiteState leader) {
+    public static SetSite follow(SiteState here, SiteProbeResult probe, SiteState leader) {
         SiteRecord record = here.record();
         if (record.getRole() != Role.FOLLOWS
                 || record.getPromoting()
                 || record.getCopyFirst()
-                || !hasAllOf(here, look.site(), leader)) {
+                || !hasAllOf(here, probe.site(), leader)) {
             return SiteState.NO_CHANGE;
         }
         return here.change()

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Builds the status line that tells a site's operator what is wrong and what to do. Pure. Whenever all sites may be
  * refusing writes, the line ends with a command that makes one site accept writes again (invariant T5).
  *
- * @param sourceProbe the answer of this site's source
- * @param others the answers of the sites in {@link NextSourceSelector#candidates}
+ * @param sourceProbe the response of this site's source
+ * @param others the responses of the sites in {@link NextSourceSelector#candidates}
  * @param heardRevision the newest revision that the source has reported; 0 if it has not
  */
 public record OperatorAdvice(

@@ -42,8 +42,8 @@ public final class PromotionRules {
      *
      * @param heardRevision the newest revision that the source has reported; 0 if it has not
      */
-    public static Optional<String> objection(SiteState here, SiteProbeResult look, long heardRevision) {
-        SiteState source = look.site();
+    public static Optional<String> objection(SiteState here, SiteProbeResult probe, long heardRevision) {
+        SiteState source = probe.site();
         if (here.isCopying()) {
             return Optional.of("the copy of the other site is incomplete; with --force it is undone, and this site"
                     + " leads with the data that it had before");
@@ -53,11 +53,11 @@ public final class PromotionRules {
                 && heardRevision != TimelineLists.EMPTY) {
             return Optional.of("this site has received nothing from its source; with --force it leads without any key");
         }
-        if (look.reach() == SiteProbeResult.Reachability.REFUSES) {
-            return Optional.of("the site that this one follows still answers (" + look.why()
+        if (probe.reach() == SiteProbeResult.Reachability.REFUSES) {
+            return Optional.of("the site that this one follows still answers (" + probe.why()
                     + "); with --force this site leads anyway");
         }
-        if (source == null || (source.leads() && !look.serves())) {
+        if (source == null || (source.leads() && !probe.serves())) {
             return Optional.empty(); // a source without a majority counts as lost
         }
         if (!source.leads()) {
@@ -83,13 +83,13 @@ public final class PromotionRules {
     }
 
     /**
-     * Returns why this site may be promoted only with {@code --force}, judging by the answers of the sites other than
+     * Returns why this site may be promoted only with {@code --force}, judging by the responses of the sites other than
      * the source. Empty if nothing stands in the way.
      */
     public static Optional<String> objection(SiteState here, List<SiteProbeResult> others) {
         Optional<String> leads = others.stream()
                 .filter(SiteProbeResult::serves)
-                .flatMap(look -> Stream.ofNullable(look.site()))
+                .flatMap(probe -> Stream.ofNullable(probe.site()))
                 .filter(other -> NextSourceSelector.isRelated(here, other))
                 .findFirst()
                 .map(leader -> leader.name() + " leads already: follow it with "
@@ -99,7 +99,7 @@ public final class PromotionRules {
                                 here.relationTo(leader).hasOwnChanges())
                         + "; with --force this site leads, and that one stops accepting writes");
         boolean isInDoubt =
-                here.record().getLeaseMillis() > 0 && others.stream().anyMatch(look -> look.site() == null);
+                here.record().getLeaseMillis() > 0 && others.stream().anyMatch(probe -> probe.site() == null);
         return leads.or(() -> isInDoubt
                 ? Optional.of(
                         "another site of the same source can't be asked, and may have been promoted; make sure that"
@@ -110,12 +110,13 @@ public final class PromotionRules {
     /**
      * Returns the change that promotes this site.
      *
-     * @param looks the answers of the source and the other known sites. The new epoch and revision exceed theirs
+     * @param probes the responses of the source and the other known sites. The new epoch and revision exceed theirs
      * @param fresh the id and start of a new timeline
      */
-    public static SetSite promote(SiteState here, List<SiteProbeResult> looks, Timeline fresh) {
-        List<SiteState> others =
-                looks.stream().flatMap(look -> Stream.ofNullable(look.site())).toList();
+    public static SetSite promote(SiteState here, List<SiteProbeResult> probes, Timeline fresh) {
+        List<SiteState> others = probes.stream()
+                .flatMap(probe -> Stream.ofNullable(probe.site()))
+                .toList();
         long epoch = 1 + others.stream().mapToLong(PromotionRules::highestEpoch).reduce(highestEpoch(here), Math::max);
         long highest = others.stream()
                 .mapToLong(SiteState::revision)

@@ -11,7 +11,7 @@ import io.lockstep.proto.timeline.SiteEndpoints;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Builds the state of another site from its answers, and describes that site in messages. */
+/** Builds the state of another site from its responses, and describes that site in messages. */
 public final class RemoteSiteDescriptions {
     private RemoteSiteDescriptions() {}
 

@@ -55,11 +55,11 @@ public final class SiteLeaseFence {
      * Returns why a site can't be registered as a standby; empty if it can. A standby that can't confirm this site's
      * lease would stop all writes here. Removing that standby would not help, because it would register again.
      */
-    public static Optional<String> objection(SiteState here, SiteProbeResult look) {
-        SiteState standby = look.site();
+    public static Optional<String> objection(SiteState here, SiteProbeResult probe) {
+        SiteState standby = probe.site();
         if (standby == null) {
             return Optional.of(
-                    "it runs with --site-lease, but can't reach this site to have its lease confirmed: " + look.why());
+                    "it runs with --site-lease, but can't reach this site to have its lease confirmed: " + probe.why());
         }
         return confirms(standby, here)
                 ? Optional.empty()
@@ -68,11 +68,11 @@ public final class SiteLeaseFence {
     }
 
     /**
-     * Records a standby's answer to a poll.
+     * Records a standby's response to a poll.
      *
      * @param standby its state, from a linearizable read that was sent at {@code askedNanos}
      */
-    public void onAnswer(SiteState here, SiteState standby, long askedNanos) {
+    public void onResponse(SiteState here, SiteState standby, long askedNanos) {
         List<Long> registered =
                 here.record().getStandbysList().stream().map(Site::getClusterId).toList();
         if (confirms(standby, here)) {

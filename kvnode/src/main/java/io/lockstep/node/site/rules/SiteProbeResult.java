@@ -27,7 +27,7 @@ public record SiteProbeResult(
         return new SiteProbeResult(serves ? Reachability.SERVES : Reachability.ANSWERS, site, "");
     }
 
-    /** Says why a source gave no answer. */
+    /** Says why a source gave no response. */
     public String failure() {
         return (reach == Reachability.SILENT ? "the source does not answer: " : "the source refuses this site: ") + why;
     }

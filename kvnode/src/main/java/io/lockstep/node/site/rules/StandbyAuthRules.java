@@ -166,12 +166,12 @@ public final class StandbyAuthRules {
     }
 
     /** Returns the change that records a protection of the source whose only sign is that it refuses this site. */
-    public static Optional<SetSite> learnFromRefusal(SiteState here, SiteProbeResult look) {
+    public static Optional<SetSite> learnFromRefusal(SiteState here, SiteProbeResult probe) {
         SiteRecord record = here.record();
         Protection known = record.getSource().getProtection();
         Protection shown = known.toBuilder()
-                .setUsers(known.getUsers() || look.why().contains("--site-user"))
-                .setCertificates(known.getCertificates() || look.why().contains("the certificate of --site-cert"))
+                .setUsers(known.getUsers() || probe.why().contains("--site-user"))
+                .setCertificates(known.getCertificates() || probe.why().contains("the certificate of --site-cert"))
                 .build();
         boolean isNews = shown.getUsers() != known.getUsers() || shown.getCertificates() != known.getCertificates();
         if (!isNews || record.getRole() != SiteRecord.Role.FOLLOWS || record.getPromoting()) {
@@ -187,8 +187,8 @@ public final class StandbyAuthRules {
     }
 
     /** Whether this site must end its watch, because the source's refusal of a call may mean that auth is on. */
-    public static boolean stopsFor(SiteState here, SiteProbeResult look) {
-        return look.reach() == SiteProbeResult.Reachability.REFUSES && needsUsersFirst(here);
+    public static boolean stopsFor(SiteState here, SiteProbeResult probe) {
+        return probe.reach() == SiteProbeResult.Reachability.REFUSES && needsUsersFirst(here);
     }
 
     /** Whether this site may store the source's users. Auth stays on for as long as a copy has not replaced its keys. */

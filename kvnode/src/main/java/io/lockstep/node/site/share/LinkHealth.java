@@ -21,7 +21,7 @@ final class LinkHealth {
 
     private @Nullable LinkFailure failure;
     private long pauseNanos;
-    private boolean answers;
+    private boolean responses;
     private long answeredNanos;
 
     /** When {@link #nextLogLine} last found the link healthy. */
@@ -47,13 +47,13 @@ final class LinkHealth {
         healthyNanos = nowNanos;
     }
 
-    void onAnswer(long nowNanos) {
-        answers = true;
+    void onResponse(long nowNanos) {
+        responses = true;
         answeredNanos = nowNanos;
     }
 
     /**
-     * Call this before {@link #onAnswer}. Time without answers does not count, since the peer may have been
+     * Call this before {@link #onResponse}. Time without responses does not count, since the peer may have been
      * partitioned.
      */
     void onPeerAt(long position, boolean lacksChanges, boolean isFull, long nowNanos) {
@@ -65,12 +65,12 @@ final class LinkHealth {
     }
 
     private boolean isConnected(long nowNanos) {
-        return answers && nowNanos - answeredNanos < QUIET_NANOS;
+        return responses && nowNanos - answeredNanos < QUIET_NANOS;
     }
 
     /** A refusal ends the connection at once, whereas a single lost call does not. */
-    void onNoAnswer(LinkFailure cause) {
-        answers &= !cause.stops();
+    void onNoResponse(LinkFailure cause) {
+        responses &= !cause.stops();
     }
 
     void onTrouble(LinkFailure cause) {

@@ -32,7 +32,9 @@ final class PageMemory {
 
     /** Returns the largest page that a link may receive. */
     int maxPageBytes(boolean hasPermit) {
-        return hasPermit ? memory.answerBytes() : (int) (memory.bufferBytes() / COPIES / Math.max(1, links.getAsInt()));
+        return hasPermit
+                ? memory.responseBytes()
+                : (int) (memory.bufferBytes() / COPIES / Math.max(1, links.getAsInt()));
     }
 
     /** Returns whether the link has a permit now. Otherwise it keeps its place in the queue, and must ask again. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * clock.
  *
  * <p>The link keeps no position of its own. Each request continues where the replicated record stands, so a new leader,
- * a lost answer and a proposal with an unknown outcome all need the same remedy: ask again. A page whose request no
+ * a lost response and a proposal with an unknown outcome all need the same remedy: ask again. A page whose request no
  * longer fits the record is dropped.
  *
  * <p>At most one pull and one merge are in flight. They overlap only while the peer has more pages. Otherwise the next
@@ -72,7 +72,7 @@ final class PullLinkStateMachine {
         }
         if (newPeer.getCut()) {
             LinkFailure cut = LinkFailureClassifier.cut(newPeer);
-            health.onNoAnswer(cut);
+            health.onNoResponse(cut);
             health.onTrouble(cut);
         } else if (peer.getCut()) {
             health.onHealed();
@@ -105,7 +105,7 @@ final class PullLinkStateMachine {
                     .setHead(page.getHead())
                     .build();
         }
-        // Without a staleness bound, or after a failure, even an empty answer is useful.
+        // Without a staleness bound, or after a failure, even an empty response is useful.
         long waitMillis = proven == null || health.hasTrouble() ? 0 : WAIT_MILLIS;
         PullRequest request = PullRules.request(share, from).toBuilder()
                 .setWaitMillis(waitMillis)
@@ -128,14 +128,14 @@ final class PullLinkStateMachine {
         Peer known = page.getReceiver();
         long merged = known.getOrigin() == share.getOrigin() ? known.getPosition() : -1;
         health.onPeerAt(merged, merged < share.getSequence(), page.getFull(), nowNanos);
-        health.onAnswer(nowNanos);
+        health.onResponse(nowNanos);
     }
 
     void onPullFailed(LinkFailure failure, long nowNanos) {
         Asked asked = Objects.requireNonNull(pulling);
         pulling = null;
         if (fitsRecord(asked)) {
-            health.onNoAnswer(failure);
+            health.onNoResponse(failure);
             pause(failure, nowNanos);
         }
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 public class ShareLinkReporter {
     private static final String SHARE_LINKS = "share-links";
     private static final String SHARE_MOVED = "share-moved";
-    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration RESPONSE = Duration.ofSeconds(1);
 
     private final LocalMember member;
     private final ShareLinkSupervisor links;
@@ -69,7 +69,7 @@ public class ShareLinkReporter {
         if (leadership.self()) {
             links.onAnnounced(request);
         } else if (leadership.isKnown()) {
-            member.messenger().call(leadership.leaderId(), SHARE_MOVED, request.toByteString(), ANSWER);
+            member.messenger().call(leadership.leaderId(), SHARE_MOVED, request.toByteString(), RESPONSE);
         }
     }
 
@@ -94,8 +94,8 @@ public class ShareLinkReporter {
             return CompletableFuture.failedFuture(new KvException.Failed(KvError.NO_LEADER));
         }
         return links.askElsewhere(() -> member.messenger()
-                .call(leadership.leaderId(), SHARE_LINKS, prefix, ANSWER)
-                .thenApply(answer ->
-                        LocalMember.parse(ShareStatus.parser(), answer).getLinksList()));
+                .call(leadership.leaderId(), SHARE_LINKS, prefix, RESPONSE)
+                .thenApply(response ->
+                        LocalMember.parse(ShareStatus.parser(), response).getLinksList()));
     }
 }

@@ -173,7 +173,7 @@ public final class ShareLinkSupervisor implements AutoCloseable {
     public CompletableFuture<List<PeerLink>> askElsewhere(Supplier<CompletableFuture<List<PeerLink>>> question) {
         StalenessBound.Timestamp asked = clock.timestamp();
         return question.get()
-                .thenApply(answer -> answer.stream()
+                .thenApply(response -> response.stream()
                         .map(link -> LinkStatusSnapshot.aged(link, asked.ageMillis()))
                         .toList());
     }

@@ -16,7 +16,7 @@ public final class CallFailureMessages {
             "it closed the connection without an answer; if it is running and this lasts, check that http:// or https://"
                     + " in its URL matches its port";
 
-    /** grpc's text for a connection that ended without an answer. */
+    /** grpc's text for a connection that ended without a response. */
     private static final String NETWORK_CLOSED = "Network closed for unknown reason";
 
     private CallFailureMessages() {}

@@ -28,7 +28,7 @@ public final class EndpointDiscovery {
     private static final MemberListRequest LIST =
             MemberListRequest.newBuilder().setLinearizable(true).build();
 
-    private static final Duration TIMEOUT = SourceClient.ANSWER_TIMEOUT;
+    private static final Duration TIMEOUT = SourceClient.RESPONSE_TIMEOUT;
 
     private final SiteAccess access;
     private final EventLoops loops;

@@ -145,12 +145,12 @@ public final class RemoteSiteClients implements AutoCloseable {
 
     /** Asks all these sites at once. The future never fails. */
     public CompletableFuture<List<SiteProbeResult>> probeAll(List<Site> sites, Duration timeout) {
-        List<CompletableFuture<SiteProbeResult>> looks = sites.stream()
+        List<CompletableFuture<SiteProbeResult>> probes = sites.stream()
                 .map(site ->
                         probe(SiteEndpoints.current(site), timeout).exceptionally(invalid -> SiteProbeResult.NOBODY))
                 .toList();
-        return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new))
-                .thenApply(done -> looks.stream().map(CompletableFuture::join).toList());
+        return CompletableFuture.allOf(probes.toArray(CompletableFuture[]::new))
+                .thenApply(done -> probes.stream().map(CompletableFuture::join).toList());
     }
 
     /**
@@ -166,7 +166,7 @@ public final class RemoteSiteClients implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             return RemoteSiteDescriptions.refused(String.valueOf(e.getMessage()));
         }
-        return calls.apply(other).whenComplete((answer, failure) -> other.close());
+        return calls.apply(other).whenComplete((response, failure) -> other.close());
     }
 
     /** Whether a promotion is pending, and has waited long enough for the source's site lease to expire. */

@@ -9,7 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Ends one unary call when no byte of its answer has arrived for too long. It must be among the call's tracers. */
+/** Ends one unary call when no byte of its response has arrived for too long. It must be among the call's tracers. */
 final class SilenceTimeout extends ClientStreamTracer.Factory {
     private static final long CHECK_MILLIS = 100;
 
@@ -34,18 +34,18 @@ final class SilenceTimeout extends ClientStreamTracer.Factory {
 
     /** Makes the call. After too long a silence, the future fails with {@code DEADLINE_EXCEEDED}. */
     <Q, A> CompletableFuture<A> start(ClientCall<Q, A> call, Q request, ScheduledExecutorService timer) {
-        CompletableFuture<A> answer = UnaryCallFuture.of(call, request);
+        CompletableFuture<A> response = UnaryCallFuture.of(call, request);
         Future<?> checks = timer.scheduleWithFixedDelay(
-                () -> endIfSilent(call, answer), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        answer.whenComplete((received, failure) -> checks.cancel(false));
-        return answer;
+                () -> endIfSilent(call, response), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        response.whenComplete((received, failure) -> checks.cancel(false));
+        return response;
     }
 
-    private void endIfSilent(ClientCall<?, ?> call, CompletableFuture<?> answer) {
+    private void endIfSilent(ClientCall<?, ?> call, CompletableFuture<?> response) {
         long silentNanos = System.nanoTime() - heardNanos;
         if (silentNanos > timeoutNanos) {
             String why = "nothing has arrived for " + TimeUnit.NANOSECONDS.toMillis(silentNanos) + " ms";
-            answer.completeExceptionally(
+            response.completeExceptionally(
                     Status.DEADLINE_EXCEEDED.withDescription(why).asRuntimeException());
             call.cancel(why, null);
         }

@@ -34,13 +34,13 @@ public record SiteMemory(long heapBytes) {
         return share(2, 12 * MIB, 256 * MIB);
     }
 
-    /** The largest answer. Every heap allows the largest shared row, and the default heap the largest value. */
-    public int answerBytes() {
+    /** The largest response. Every heap allows the largest shared row, and the default heap the largest value. */
+    public int responseBytes() {
         return (int) share(4, 16 * MIB, 256 * MIB);
     }
 
-    /** The largest answer of a watch, whose events may take eight times as much when they are parsed. */
-    int watchAnswerBytes() {
+    /** The largest response of a watch, whose events may take eight times as much when they are parsed. */
+    int watchResponseBytes() {
         return (int) share(8, 4 * MIB, 256 * MIB);
     }
 

@@ -19,12 +19,12 @@ public final class SiteStatusProbe {
     public static CompletableFuture<SiteProbeResult> probe(
             SourceClient client, List<String> endpoints, Duration timeout) {
         if (client.isEtcd()) {
-            return lookAtEtcd(client, endpoints, timeout);
+            return probeEtcd(client, endpoints, timeout);
         }
         return client.status(SiteStatusRequest.getDefaultInstance(), timeout)
                 .thenCompose(status -> withNewest(client, RemoteSiteDescriptions.state(status, endpoints), timeout))
                 .exceptionallyCompose(failure -> SourceClient.codeOf(failure) == Status.Code.UNIMPLEMENTED
-                        ? lookAtEtcd(client, endpoints, timeout)
+                        ? probeEtcd(client, endpoints, timeout)
                         : CompletableFuture.completedFuture(failed(failure)));
     }
 
@@ -38,7 +38,7 @@ public final class SiteStatusProbe {
                     if (isOf(head, site)) {
                         return CompletableFuture.completedFuture(serving(site, head));
                     }
-                    // The member's first answer was stale. It has caught up since, so ask for its record again.
+                    // The member's first response was stale. It has caught up since, so ask for its record again.
                     return client.status(SiteStatusRequest.getDefaultInstance(), timeout)
                             .thenApply(status -> RemoteSiteDescriptions.state(
                                     status, site.site().getEndpointsList()))
@@ -60,7 +60,7 @@ public final class SiteStatusProbe {
                 new SiteState(site.site(), head.revision(), site.record(), site.fitness(), site.isEtcd()), true);
     }
 
-    private static CompletableFuture<SiteProbeResult> lookAtEtcd(
+    private static CompletableFuture<SiteProbeResult> probeEtcd(
             SourceClient client, List<String> endpoints, Duration timeout) {
         return client.head(timeout)
                 .handle((head, failure) -> failure != null

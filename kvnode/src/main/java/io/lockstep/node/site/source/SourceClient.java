@@ -37,7 +37,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls another site through etcd's API and the {@code Sites} service. Any thread may call, and no call blocks. Answers
+ * Calls another site through etcd's API and the {@code Sites} service. Any thread may call, and no call blocks. Responses
  * arrive on the client event loops, so callbacks must not block either.
  *
  * <p>All calls go to one member of that site. If it does not answer, or knows no leader, the failed call and all later
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SourceClient implements AutoCloseable {
     /** The timeout of a small call that replication waits for. */
-    public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+    public static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final int MAX_OPEN_CALLS = 1_000;
     private static final CallOptions.Key<Boolean> IS_PAGE = CallOptions.Key.createWithDefault("page", false);
@@ -57,7 +57,7 @@ public final class SourceClient implements AutoCloseable {
     public static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
     /** The status codes after which it is worth trying another member. */
-    private static final Set<Status.Code> NO_ANSWER =
+    private static final Set<Status.Code> NO_RESPONSE =
             EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.INTERNAL);
 
     private final List<SourceEndpoint> endpoints;
@@ -72,10 +72,10 @@ public final class SourceClient implements AutoCloseable {
     /** Written by event loops, read by any thread. */
     private volatile @Nullable Heard heard;
 
-    /** @param nanos when the answer arrived, by {@link System#nanoTime} */
+    /** @param nanos when the response arrived, by {@link System#nanoTime} */
     public record Heard(SourceHeadRevision head, long nanos) {}
 
-    /** @param isDownload whether the call outlasts its deadline while its answer is arriving */
+    /** @param isDownload whether the call outlasts its deadline while its response is arriving */
     private record Call<Q, A>(
             MethodDescriptor<Q, A> method, Q request, long deadlineNanos, boolean isDownload, CallOptions options) {}
 
@@ -132,7 +132,7 @@ public final class SourceClient implements AutoCloseable {
      */
     public CompletableFuture<SiteStatusResponse> status(SiteStatusRequest request, Duration timeout) {
         SourceEndpoint asked = endpoint();
-        return call(SitesGrpc.getStatusMethod(), request, timeout).whenComplete((answer, failure) -> {
+        return call(SitesGrpc.getStatusMethod(), request, timeout).whenComplete((response, failure) -> {
             if (failure != null && codeOf(failure) == Status.Code.UNIMPLEMENTED) {
                 asked.withoutSites = true;
             }
@@ -158,13 +158,13 @@ public final class SourceClient implements AutoCloseable {
             return newestOfEtcd(timeout);
         }
         return call(SitesGrpc.getRevisionMethod(), SiteRevisionRequest.getDefaultInstance(), timeout)
-                .thenApply(answer -> new SourceHeadRevision(
-                        answer.getHeader().getRevision(),
-                        answer.getHeader().getClusterId(),
-                        answer.getEpoch(),
+                .thenApply(response -> new SourceHeadRevision(
+                        response.getHeader().getRevision(),
+                        response.getHeader().getClusterId(),
+                        response.getEpoch(),
                         false,
-                        answer.getTimeline(),
-                        answer.getMark()))
+                        response.getTimeline(),
+                        response.getMark()))
                 .exceptionallyCompose(failure -> {
                     if (codeOf(failure) != Status.Code.UNIMPLEMENTED) {
                         return CompletableFuture.failedFuture(KvException.causeOf(failure));
@@ -181,8 +181,8 @@ public final class SourceClient implements AutoCloseable {
                 .setKeysOnly(true)
                 .build();
         return call(KVGrpc.getRangeMethod(), oneKey, timeout)
-                .thenApply(answer -> new SourceHeadRevision(
-                        answer.getHeader().getRevision(), answer.getHeader().getClusterId(), 0, true, 0, 0));
+                .thenApply(response -> new SourceHeadRevision(
+                        response.getHeader().getRevision(), response.getHeader().getClusterId(), 0, true, 0, 0));
     }
 
     /** Returns the smallest key that is greater than the given one. */
@@ -200,7 +200,7 @@ public final class SourceClient implements AutoCloseable {
      * to etcd 3.5, and with another code in later releases.
      */
     private static boolean isOfOneMember(Status status) {
-        return NO_ANSWER.contains(status.getCode())
+        return NO_RESPONSE.contains(status.getCode())
                 || KvError.LEARNER_NOT_SUPPORTED.text().equals(status.getDescription());
     }
 
@@ -220,12 +220,12 @@ public final class SourceClient implements AutoCloseable {
         return start(new Call<>(method, request, System.nanoTime() + timeout.toNanos(), false, options));
     }
 
-    /** Like {@link #call}, for an answer that may be large. It may take any time, as long as its bytes keep arriving. */
+    /** Like {@link #call}, for a response that may be large. It may take any time, as long as its bytes keep arriving. */
     public <Q, A> CompletableFuture<A> download(MethodDescriptor<Q, A> method, Q request, Duration maxSilence) {
         return start(new Call<>(method, request, System.nanoTime() + maxSilence.toNanos(), true, options));
     }
 
-    /** Downloads an answer of at most {@code maxBytes}. A larger one is not read: see {@link #isTooLarge}. */
+    /** Downloads a response of at most {@code maxBytes}. A larger one is not read: see {@link #isTooLarge}. */
     public <Q, A> CompletableFuture<A> download(
             MethodDescriptor<Q, A> method, Q request, Duration maxSilence, int maxBytes) {
         long deadlineNanos = System.nanoTime() + maxSilence.toNanos();
@@ -253,7 +253,7 @@ public final class SourceClient implements AutoCloseable {
                     .withDescription("too many calls to the other site")
                     .asRuntimeException());
         }
-        return attempt(call, endpoints.size()).whenComplete((answer, failure) -> openCalls.decrementAndGet());
+        return attempt(call, endpoints.size()).whenComplete((response, failure) -> openCalls.decrementAndGet());
     }
 
     /** @param left how many members may be asked, this one included */
@@ -325,11 +325,11 @@ public final class SourceClient implements AutoCloseable {
         SourceEndpoint asked = endpoint();
         SourceWatch.Listener watched = new SourceWatch.Listener() {
             @Override
-            public void onAnswer(SourceWatch watch, WatchResponse answer) {
-                if (answer.getCanceled() && answer.getCompactRevision() == 0) {
+            public void onResponse(SourceWatch watch, WatchResponse response) {
+                if (response.getCanceled() && response.getCompactRevision() == 0) {
                     logIn.forgetAny(); // a watch reports an expired token as a cancellation
                 }
-                listener.onAnswer(watch, answer);
+                listener.onResponse(watch, response);
             }
 
             @Override
@@ -347,7 +347,7 @@ public final class SourceClient implements AutoCloseable {
                 if (failure == null) {
                     watch.begin(
                             with(token, options, channel),
-                            options.withMaxInboundMessageSize(SiteMemory.OF_PROCESS.watchAnswerBytes()),
+                            options.withMaxInboundMessageSize(SiteMemory.OF_PROCESS.watchResponseBytes()),
                             what);
                 } else {
                     watch.end(Status.fromThrowable(KvException.causeOf(failure)));

@@ -110,7 +110,7 @@ final class SourceEndpoint {
         loops.configure(builder, CONNECT_TIMEOUT_MILLIS);
         builder.directExecutor()
                 .disableServiceConfigLookUp()
-                .maxInboundMessageSize(SiteMemory.OF_PROCESS.answerBytes())
+                .maxInboundMessageSize(SiteMemory.OF_PROCESS.responseBytes())
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS);
         if (!address.tls()) {

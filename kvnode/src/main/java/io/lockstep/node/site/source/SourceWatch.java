@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch at the source, on its own stream. The first answer is delivered automatically, each further one after
+ * One watch at the source, on its own stream. The first response is delivered automatically, each further one after
  * {@link #next}.
  */
 public final class SourceWatch implements AutoCloseable {
@@ -28,7 +28,7 @@ public final class SourceWatch implements AutoCloseable {
 
     /** Called on the connection's event loop, one call after the other. Must not block. */
     public interface Listener {
-        void onAnswer(SourceWatch watch, WatchResponse answer);
+        void onResponse(SourceWatch watch, WatchResponse response);
 
         /**
          * Reports that the stream has ended. This is the last callback; it is skipped if this node closed the watch.
@@ -52,8 +52,8 @@ public final class SourceWatch implements AutoCloseable {
         begun.start(
                 new ClientCall.Listener<>() {
                     @Override
-                    public void onMessage(WatchResponse answer) {
-                        listener.onAnswer(SourceWatch.this, answer);
+                    public void onMessage(WatchResponse response) {
+                        listener.onResponse(SourceWatch.this, response);
                     }
 
                     @Override
@@ -77,14 +77,14 @@ public final class SourceWatch implements AutoCloseable {
         listener.onEnd(status);
     }
 
-    /** Asks for one more answer. */
+    /** Asks for one more response. */
     public synchronized void next() {
         if (call != null && !ended) {
             call.request(1);
         }
     }
 
-    /** Requests a progress notification: an answer without events that says how far the watch has got. */
+    /** Requests a progress notification: a response without events that says how far the watch has got. */
     public synchronized void askProgress() {
         if (call != null && !ended) {
             call.sendMessage(WatchRequest.newBuilder()
@@ -93,7 +93,7 @@ public final class SourceWatch implements AutoCloseable {
         }
     }
 
-    /** Returns the bytes received on this stream. The count also grows while a large answer is still arriving. */
+    /** Returns the bytes received on this stream. The count also grows while a large response is still arriving. */
     public long receivedBytes() {
         return receivedBytes.sum();
     }

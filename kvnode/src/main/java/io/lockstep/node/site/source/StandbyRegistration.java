@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StandbyRegistration {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyRegistration.class);
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration RESPONSE = Duration.ofSeconds(3);
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final Refusal NONE = new Refusal(Site.getDefaultInstance(), "", 0);
 
@@ -47,7 +47,7 @@ public final class StandbyRegistration {
         }
         RegisterSiteRequest request =
                 RegisterSiteRequest.newBuilder().setStandby(site).build();
-        return source.call(SitesGrpc.getRegisterMethod(), request, ANSWER).exceptionally(failure -> {
+        return source.call(SitesGrpc.getRegisterMethod(), request, RESPONSE).exceptionally(failure -> {
             switch (SourceClient.codeOf(failure)) {
                 case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> {} // the next poll tries again
                 case PERMISSION_DENIED ->

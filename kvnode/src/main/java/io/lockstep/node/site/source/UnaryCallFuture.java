@@ -7,9 +7,9 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the answer to a unary gRPC call into a future. */
+/** Turns the response to a unary gRPC call into a future. */
 final class UnaryCallFuture<A> implements StreamObserver<A> {
-    private final CompletableFuture<A> answer = new CompletableFuture<>();
+    private final CompletableFuture<A> response = new CompletableFuture<>();
     private @Nullable A received;
 
     private UnaryCallFuture() {}
@@ -18,7 +18,7 @@ final class UnaryCallFuture<A> implements StreamObserver<A> {
     static <Q, A> CompletableFuture<A> of(ClientCall<Q, A> call, Q request) {
         UnaryCallFuture<A> observer = new UnaryCallFuture<>();
         ClientCalls.asyncUnaryCall(call, request, observer);
-        return observer.answer;
+        return observer.response;
     }
 
     @Override
@@ -28,17 +28,17 @@ final class UnaryCallFuture<A> implements StreamObserver<A> {
 
     @Override
     public void onError(Throwable failure) {
-        answer.completeExceptionally(Status.fromThrowable(failure).asRuntimeException());
+        response.completeExceptionally(Status.fromThrowable(failure).asRuntimeException());
     }
 
     @Override
     public void onCompleted() {
         A value = received;
         if (value == null) {
-            answer.completeExceptionally(
+            response.completeExceptionally(
                     Status.INTERNAL.withDescription("no answer").asRuntimeException());
         } else {
-            answer.complete(value);
+            response.complete(value);
         }
     }
 }

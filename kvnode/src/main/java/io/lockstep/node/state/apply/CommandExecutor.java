@@ -131,11 +131,11 @@ final class CommandExecutor {
 
     /**
      * @param entryTerm the term of the log entry that holds the command
-     * @param wantsAnswer whether this node answers the command, and so needs the complete response
+     * @param wantsResponse whether this node answers the command, and so needs the complete response
      */
-    Outcome execute(Command command, long entryTerm, boolean wantsAnswer) {
+    Outcome execute(Command command, long entryTerm, boolean wantsResponse) {
         term = entryTerm;
-        answered = wantsAnswer;
+        answered = wantsResponse;
         writer.stamp(rules.recordsStamps() ? stampOf(command) : ChangeStamp.UNKNOWN);
         if (rules.recordsTermIds() && sites.needsTermId(term)) {
             beginTermId(command.getOrigin());
@@ -266,13 +266,13 @@ final class CommandExecutor {
 
     Message put(Command command) {
         operations.put(command.getPut());
-        PreviousValues answer = previousValues(command.getPut().getPrevKv());
+        PreviousValues response = previousValues(command.getPut().getPrevKv());
         if (!command.hasTtlLease()) {
-            return keys.put(command.getPut(), answer).build();
+            return keys.put(command.getPut(), response).build();
         }
         return leases.withLease(
                 command.getTtlLease(),
-                id -> keys.put(command.getPut().toBuilder().setLease(id).build(), answer)
+                id -> keys.put(command.getPut().toBuilder().setLease(id).build(), response)
                         .setLease(id)
                         .build());
     }
@@ -284,9 +284,9 @@ final class CommandExecutor {
             return keys.deleteLarge(command.getDeleteRange(), command.getDeletionBounds())
                     .build();
         }
-        PreviousValues answer = previousValues(command.getDeleteRange().getPrevKv());
+        PreviousValues response = previousValues(command.getDeleteRange().getPrevKv());
         boolean isAlone = shares.table().shares().isEmpty(); // the deletion of a shared key also writes its row
-        return keys.deleteRange(command.getDeleteRange(), isAlone, answer).build();
+        return keys.deleteRange(command.getDeleteRange(), isAlone, response).build();
     }
 
     Message txn(Command command) {

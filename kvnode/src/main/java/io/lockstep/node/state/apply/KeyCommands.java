@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Executes the commands that work on keys: puts, deletions, additions to a counter, and compactions. It also executes
  * the puts and deletions within transactions. The responses that it returns have no header.
  *
- * <p>Several methods have a parameter {@code answer}, which collects previous values for the response. It is null if
+ * <p>Several methods have a parameter {@code previous}, which collects previous values for the response. It is null if
  * another member responds to the client, because this member then does not need the previous values.
  */
 @ApplyThread
@@ -39,12 +39,12 @@ final class KeyCommands {
     }
 
     /** Executes a put outside a transaction. As in etcd, the lease is checked before the old value. */
-    PutResponse.Builder put(PutRequest put, @Nullable PreviousValues answer) {
+    PutResponse.Builder put(PutRequest put, @Nullable PreviousValues previous) {
         requireKey(put.getKey());
         requireLease(put.getLease());
         StoredKeyValue old = writer.newest(put.getKey());
         requireOldIfKept(put, old);
-        return write(put, old, answer);
+        return write(put, old, previous);
     }
 
     /** Checks a put as {@link #put} does, before any step of its transaction runs. */
@@ -57,21 +57,21 @@ final class KeyCommands {
     }
 
     /** Executes a put of a transaction, after {@link #check}. */
-    PutResponse.Builder checkedPut(PutRequest put, @Nullable PreviousValues answer) {
+    PutResponse.Builder checkedPut(PutRequest put, @Nullable PreviousValues previous) {
         StoredKeyValue old = writer.newest(put.getKey());
         // Only a malformed transaction, which deletes the key first, can fail here after the check.
         requireOldIfKept(put, old);
-        return write(put, old, answer);
+        return write(put, old, previous);
     }
 
-    private PutResponse.Builder write(PutRequest put, @Nullable StoredKeyValue old, @Nullable PreviousValues answer) {
+    private PutResponse.Builder write(PutRequest put, @Nullable StoredKeyValue old, @Nullable PreviousValues previous) {
         ByteString value = put.getIgnoreValue() && old != null ? old.value() : put.getValue();
         long lease = put.getIgnoreLease() && old != null ? old.lease() : put.getLease();
         int storedBytes = writer.put(put.getKey(), value, lease, old);
         leases.moved(put.getKey(), load(old), new LeaseTable.Attachment(lease, storedBytes));
         PutResponse.Builder response = PutResponse.newBuilder();
-        if (answer != null && put.getPrevKv() && old != null) {
-            answer.add(old, response::setPrevKv);
+        if (previous != null && put.getPrevKv() && old != null) {
+            previous.add(old, response::setPrevKv);
         }
         return response;
     }
@@ -149,14 +149,14 @@ final class KeyCommands {
 
     /** @param isAlone whether the command does nothing else */
     DeleteRangeResponse.Builder deleteRange(
-            DeleteRangeRequest delete, boolean isAlone, @Nullable PreviousValues answer) {
+            DeleteRangeRequest delete, boolean isAlone, @Nullable PreviousValues previous) {
         DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
         long deleted = writer.delete(KeyRange.of(delete.getKey(), delete.getRangeEnd()), isAlone, old -> {
             if (old.lease() != 0) {
                 leases.detach(ByteString.copyFrom(old.key()), load(old));
             }
-            if (answer != null && delete.getPrevKv()) {
-                answer.add(old, response::addPrevKvs);
+            if (previous != null && delete.getPrevKv()) {
+                previous.add(old, response::addPrevKvs);
             }
         });
         return response.setDeleted(deleted);

@@ -108,9 +108,9 @@ final class OpenStateDatabase {
         return executor.beginEntry(millis);
     }
 
-    CommandExecutor.Outcome execute(Command command, long term, boolean wantsAnswer) {
+    CommandExecutor.Outcome execute(Command command, long term, boolean wantsResponse) {
         clusterChanged |= CommandKind.of(command).effect() == CommandKind.Effect.CLUSTER;
-        return executor.execute(command, term, wantsAnswer);
+        return executor.execute(command, term, wantsResponse);
     }
 
     long batchBytes() {

@@ -33,15 +33,16 @@ final class TxnExecutor {
     private final WriteTxnRangeReader rangeReader;
 
     /** Null if another member answers. */
-    private final @Nullable PreviousValues answer;
+    private final @Nullable PreviousValues previous;
 
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
-    TxnExecutor(MvccWriter writer, KeyCommands keys, WriteTxnRangeReader rangeReader, @Nullable PreviousValues answer) {
+    TxnExecutor(
+            MvccWriter writer, KeyCommands keys, WriteTxnRangeReader rangeReader, @Nullable PreviousValues previous) {
         this.writer = writer;
         this.keys = keys;
         this.rangeReader = rangeReader;
-        this.answer = answer;
+        this.previous = previous;
     }
 
     /** The response lacks some ranges if the transaction has read too much: see {@link WriteTxnRangeReader#shortage}. */
@@ -59,9 +60,9 @@ final class TxnExecutor {
                 // As in etcd, the header of a nested transaction is empty.
                 nested.setHeader(ResponseHeader.getDefaultInstance());
                 response.addResponses(ResponseOp.newBuilder().setResponseTxn(nested));
-            } else if (answer == null && op.hasRequestPut()) {
+            } else if (previous == null && op.hasRequestPut()) {
                 keys.checkedPut(op.getRequestPut(), null);
-            } else if (answer != null || !op.hasRequestRange()) {
+            } else if (previous != null || !op.hasRequestRange()) {
                 // A checked range can't fail, so only the member that answers the client has to read it.
                 response.addResponses(step(op));
             }
@@ -80,9 +81,9 @@ final class TxnExecutor {
             }
             case REQUEST_PUT ->
                 response.setResponsePut(
-                        keys.checkedPut(op.getRequestPut(), answer).setHeader(revisionHeader()));
+                        keys.checkedPut(op.getRequestPut(), previous).setHeader(revisionHeader()));
             case REQUEST_DELETE_RANGE ->
-                response.setResponseDeleteRange(keys.deleteRange(op.getRequestDeleteRange(), false, answer)
+                response.setResponseDeleteRange(keys.deleteRange(op.getRequestDeleteRange(), false, previous)
                         .setHeader(revisionHeader()));
             case REQUEST_TXN, REQUEST_NOT_SET -> throw new KvException.Rejected(KvError.KEY_NOT_FOUND);
         }

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.mvcc;
 
+import io.lockstep.node.state.mvcc.RevisionBounds.PastRevision;
 import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.LargeValues;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Scans a range at an older revision. A key's current version is used if it is old enough; otherwise the key is looked
  * up in history. Deleted keys can only be found through their landmarks, so the scan merges the landmarks with the
- * current keys.
+ * current keys, unless the range still has the same keys.
  */
 final class HistoricalScan implements KeyValueScan {
     private static final int KEYS_PER_CHECK = 256;
@@ -19,6 +20,7 @@ final class HistoricalScan implements KeyValueScan {
     private final PastRevision revision;
     private final Cursor current;
     private final Cursor landmarks;
+    private final boolean sameKeys;
     private final Runnable stillAllowed;
     /** The key at each cursor, or null at its end. Each question to a cursor is a native call, so it is asked once. */
     private byte @Nullable [] currentKey;
@@ -29,9 +31,11 @@ final class HistoricalScan implements KeyValueScan {
     private byte[] found = new byte[0];
 
     /**
+     * @param sameKeys true only if the range has neither gained nor lost a key since the revision
      * @param stillAllowed called periodically, even while no key matches; it throws to abort the scan
      */
-    HistoricalScan(RowReader reader, KeyRange range, PastRevision revision, Runnable stillAllowed) {
+    HistoricalScan(RowReader reader, KeyRange range, PastRevision revision, boolean sameKeys, Runnable stillAllowed) {
+        this.sameKeys = sameKeys;
         this.reader = reader;
         this.stillAllowed = stillAllowed;
         this.revision = revision;
@@ -54,10 +58,10 @@ final class HistoricalScan implements KeyValueScan {
 
     /** Returns the next key that the scan would visit, which may be absent at its revision; null at the end. */
     byte @Nullable [] nextKey() {
-        if (currentKey == null || landmarkKey == null) {
-            return currentKey == null ? landmarkKey : currentKey;
+        if (sameKeys || landmarkKey == null) {
+            return currentKey;
         }
-        return Arrays.compareUnsigned(currentKey, landmarkKey) <= 0 ? currentKey : landmarkKey;
+        return currentKey != null && Arrays.compareUnsigned(currentKey, landmarkKey) <= 0 ? currentKey : landmarkKey;
     }
 
     /** Like {@link #advance}, but also returns false once the scan has visited so many keys, present or not. */
@@ -75,7 +79,7 @@ final class HistoricalScan implements KeyValueScan {
         return false;
     }
 
-    /** Moves both cursors past the key. Returns its version at the revision, or null if it was absent. */
+    /** Moves past the key. Returns its version at the revision, or null if it was absent. */
     private byte @Nullable [] visit(byte[] key) {
         byte[] version = null;
         if (Arrays.equals(currentKey, key)) {
@@ -83,30 +87,37 @@ final class HistoricalScan implements KeyValueScan {
             current.next();
             currentKey = current.valid() ? current.key() : null;
         }
-        if (!revision.has(version)) {
+        if (isLandmarkUpTo(key, Long.MAX_VALUE) && !revision.has(version)) {
             skipLandmarks(key, revision.number());
             if (Arrays.equals(landmarkKey, key)) {
                 version = OldVersionLookup.replacedAt(reader, key, landmarkRevision);
             }
-            version = OldVersionLookup.walkBack(reader, key, version, revision.number());
         }
-        skipLandmarks(key, Long.MAX_VALUE - 1);
-        return version;
+        if (!sameKeys) {
+            skipLandmarks(key, Long.MAX_VALUE - 1);
+        }
+        return OldVersionLookup.walkBack(reader, key, version, revision.number());
     }
 
     /**
-     * Skips the key's landmarks up to and including a revision. It tries one step before it seeks: most keys have a
-     * single landmark, and a step is much cheaper.
+     * Skips the landmarks up to and including the key's at a revision. It tries one step before it seeks: most keys have
+     * a single landmark, and a step is much cheaper.
      */
     private void skipLandmarks(byte[] key, long last) {
-        if (Arrays.equals(landmarkKey, key) && landmarkRevision <= last) {
+        if (isLandmarkUpTo(key, last)) {
             landmarks.next();
             readLandmark();
         }
-        if (Arrays.equals(landmarkKey, key) && landmarkRevision <= last) {
+        if (isLandmarkUpTo(key, last)) {
             landmarks.seek(HistoryIndexKey.of(key, last + 1));
             readLandmark();
         }
+    }
+
+    /** Returns whether the cursor is at a landmark of a smaller key, or at one of this key up to the revision. */
+    private boolean isLandmarkUpTo(byte[] key, long last) {
+        int order = landmarkKey == null ? 1 : Arrays.compareUnsigned(landmarkKey, key);
+        return order < 0 || (order == 0 && landmarkRevision <= last);
     }
 
     private void readLandmark() {

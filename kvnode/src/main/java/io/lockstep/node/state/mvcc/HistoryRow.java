@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 record HistoryRow(long revision, byte[] userKey, int sub, int newBytes, int replacedBytes, boolean landmark) {
     static final int NUMBERS_BYTES = 1 + 3 * Integer.BYTES;
+    private static final int NEW_BYTES_AT = 1 + Integer.BYTES;
     private static final int LANDMARK = 1;
     private static final int STAMPED = 2;
 
@@ -108,8 +109,9 @@ record HistoryRow(long revision, byte[] userKey, int sub, int newBytes, int repl
         return newBytes == 0;
     }
 
-    /** Returns the effect on the number of keys: 1, 0 or -1. */
-    int added() {
-        return (deletion() ? 0 : 1) - (replacedBytes == 0 ? 0 : 1);
+    /** Returns the effect of a row's change on the number of keys: 1, 0 or -1. The row's head is enough. */
+    static int addedIn(byte[] rowValue) {
+        ByteBuffer value = ByteBuffer.wrap(rowValue);
+        return Integer.signum(value.getInt(NEW_BYTES_AT)) - Integer.signum(value.getInt(NEW_BYTES_AT + Integer.BYTES));
     }
 }

@@ -56,10 +56,12 @@ record KeyCounter(VersionedKeyReader versions, Newest newest, Runnable stillAllo
     /** Reads at most so many rows of history, and returns by how many keys they have grown the range. */
     private long read(Cursor rows, long maxRows, KeyRange range) {
         long gain = 0;
+        byte[] head = new byte[HistoryRow.NUMBERS_BYTES];
         for (long seen = 1; seen <= maxRows && rows.valid(); rows.next(), seen++) {
-            HistoryRow row = HistoryRow.decode(rows.key(), rows.valueHead(HistoryRow.HEAD_BYTES));
-            if (row.added() != 0 && range.contains(row.userKey())) {
-                gain += row.added();
+            rows.copyValue(head);
+            int added = HistoryRow.addedIn(head);
+            if (added != 0 && range.contains(HistoryRow.userKeyIn(rows.key()))) {
+                gain += added;
             }
             if (seen % ROWS_PER_CHECK == 0) {
                 stillAllowed.run();

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.mvcc;
 
+import io.lockstep.node.state.mvcc.RevisionBounds.PastRevision;
 import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.RowReader;

@@ -86,7 +86,7 @@ public final class RangeExecutor {
         if (wanted) {
             budget.keep(ResponseMemoryBudget.PAIR_BYTES + encoded.length);
         }
-        List<ByteString> kvs = wanted ? List.of(answer(request, encoded)) : List.of();
+        List<ByteString> kvs = wanted ? List.of(response(request, encoded)) : List.of();
         return new RangeResult(revisions.current(), kvs, 1, false);
     }
 
@@ -97,7 +97,7 @@ public final class RangeExecutor {
         }
         RangeResultCollector.InMemory collector = RangeSortAndLimit.of(request).inMemory();
         long count = select(request, range, revision, collector, maxBytes, budget);
-        return count < 0 ? null : answer(request, collector.selected(), count);
+        return count < 0 ? null : response(request, collector.selected(), count);
     }
 
     /**
@@ -113,7 +113,7 @@ public final class RangeExecutor {
         // Drop unwanted values during the scan, because there may be many large ones.
         boolean keysOnly = request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE;
         long held = 0;
-        try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
+        try (KeyValueScan scan = scan(range, revision)) {
             long seen = 0;
             long bytes = 0;
             while (collector.wantsMore()) {
@@ -142,7 +142,7 @@ public final class RangeExecutor {
         long revision = revisions.resolve(request.getRevision());
         KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
         long limit = RangeSortAndLimit.of(request).limit();
-        try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
+        try (KeyValueScan scan = scan(range, revision)) {
             long seen = 0;
             boolean more = scan.advance();
             for (; more && seen < limit; more = scan.advance()) {
@@ -165,7 +165,7 @@ public final class RangeExecutor {
         }
         long limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
         List<ByteString> kvs = new ArrayList<>();
-        try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
+        try (KeyValueScan scan = scan(range, revision)) {
             boolean more = scan.advance();
             for (long bytes = 0; more && bytes < maxBytes && kvs.size() < limit; more = scan.advance()) {
                 bytes += addPair(kvs, request, scan);
@@ -183,7 +183,7 @@ public final class RangeExecutor {
         }
         long limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
         List<ByteString> kvs = new ArrayList<>();
-        try (HistoricalScan scan = new HistoricalScan(reader, range, revisions.past(revision), stillAllowed)) {
+        try (HistoricalScan scan = pastScan(range, revision)) {
             long bytes = 0;
             while (bytes < maxBytes && kvs.size() < limit && scan.advanceWithin(maxVisited)) {
                 bytes += addPair(kvs, request, scan);
@@ -197,6 +197,15 @@ public final class RangeExecutor {
                             true)
                     : new RangeResult(revisions.current(), kvs, kvs.size(), next != null);
         }
+    }
+
+    private KeyValueScan scan(KeyRange range, long revision) {
+        return revision == revisions.stored() ? new LatestRevisionScan(reader, range) : pastScan(range, revision);
+    }
+
+    private HistoricalScan pastScan(KeyRange range, long revision) {
+        boolean sameKeys = counter.newest().changedAfter(revision, range).isEmpty();
+        return new HistoricalScan(reader, range, revisions.past(revision), sameKeys, stillAllowed);
     }
 
     /** Adds the scan's current pair, and returns the size that it counts. */
@@ -238,18 +247,18 @@ public final class RangeExecutor {
                 .add(RangeResponse.newBuilder().setMore(more).setCount(count).build());
     }
 
-    private RangeResult answer(RangeRequest request, List<byte[]> selected, long count) {
+    private RangeResult response(RangeRequest request, List<byte[]> selected, long count) {
         long limit = request.getLimit();
         boolean more = limit > 0 && selected.size() > limit;
         List<byte[]> shown = more ? selected.subList(0, (int) limit) : selected;
         List<ByteString> kvs = new ArrayList<>(shown.size());
         for (byte[] encoded : shown) {
-            kvs.add(answer(request, encoded));
+            kvs.add(response(request, encoded));
         }
         return new RangeResult(revisions.current(), kvs, count, more);
     }
 
-    private static ByteString answer(RangeRequest request, byte[] encoded) {
+    private static ByteString response(RangeRequest request, byte[] encoded) {
         if (!request.getKeysOnly()) {
             return UnsafeByteOperations.unsafeWrap(encoded);
         }

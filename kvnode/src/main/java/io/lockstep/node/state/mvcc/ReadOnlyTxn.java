@@ -74,12 +74,12 @@ public final class ReadOnlyTxn {
         TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(plan.succeeded());
         int nestedPlan = 0;
         for (RequestOp op : plan.ops()) {
-            ResponseOp.Builder answer = response.addResponsesBuilder();
+            ResponseOp.Builder step = response.addResponsesBuilder();
             if (op.hasRequestTxn()) {
-                answer.setResponseTxn(run(plan.nested().get(nestedPlan++), ranges, budget)
+                step.setResponseTxn(run(plan.nested().get(nestedPlan++), ranges, budget)
                         .setHeader(ResponseHeader.getDefaultInstance()));
             } else {
-                answer.setResponseRange(withHeader(ranges.execute(op.getRequestRange(), budget)));
+                step.setResponseRange(withHeader(ranges.execute(op.getRequestRange(), budget)));
             }
         }
         return response;

@@ -46,7 +46,7 @@ public final class ResponseMemoryBudget implements AutoCloseable {
     private final AtomicLong taken;
     private final boolean ofWrite;
     private long counted;
-    private long inAnswer;
+    private long inResponse;
 
     /**
      * @param mostOfAll the limit for all budgets that share the counter {@code taken}
@@ -101,16 +101,16 @@ public final class ResponseMemoryBudget implements AutoCloseable {
      * @throws KvException.Failed TOO_MANY_REQUESTS if other responses use the memory at the moment
      */
     void require(long bytes) {
-        if (most == Long.MAX_VALUE || inAnswer + bytes <= counted + (ofWrite ? SHORT_BYTES_OF_WRITE : SHORT_BYTES)) {
+        if (most == Long.MAX_VALUE || inResponse + bytes <= counted + (ofWrite ? SHORT_BYTES_OF_WRITE : SHORT_BYTES)) {
             return;
         }
-        long wanted = inAnswer + bytes - counted;
+        long wanted = inResponse + bytes - counted;
         if (counted + wanted > most) {
             throw new KvException.Rejected(KvError.ANSWER_TOO_LARGE);
         }
         // Reserve ahead, but at most double: many responses of 200 KiB must not count as a megabyte each.
         long step = Math.min(Math.max(wanted, Math.min(counted, STEP_BYTES)), most - counted);
-        if (!fits(taken.addAndGet(step), inAnswer + bytes)) {
+        if (!fits(taken.addAndGet(step), inResponse + bytes)) {
             taken.addAndGet(-step);
             throw new KvException.Failed(KvError.TOO_MANY_REQUESTS);
         }
@@ -130,7 +130,7 @@ public final class ResponseMemoryBudget implements AutoCloseable {
     void keep(long bytes) {
         require(bytes);
         if (most != Long.MAX_VALUE) {
-            inAnswer += bytes;
+            inResponse += bytes;
         }
     }
 

@@ -4,6 +4,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The range of revisions that a store can serve.
@@ -26,6 +27,19 @@ public record RevisionBounds(long current, long compact, boolean copying, List<G
     public record Gap(long after, long to) {
         public boolean contains(long revision) {
             return after < revision && revision < to;
+        }
+    }
+
+    /**
+     * A revision that is read from history.
+     *
+     * @param copying whether the newest versions may belong to a standby's unfinished copy. Their revisions are then
+     *     those of another site, and say nothing about this store's past
+     */
+    record PastRevision(long number, boolean copying) {
+        /** Returns true if a key's newest version was already its version at this revision. */
+        boolean has(byte @Nullable [] newest) {
+            return newest != null && !copying && StoredKeyValue.of(newest).modRevision() <= number;
         }
     }
 

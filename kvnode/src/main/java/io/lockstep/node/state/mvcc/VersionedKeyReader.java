@@ -25,6 +25,6 @@ record VersionedKeyReader(RowReader reader, RevisionBounds revisions) {
     KeyValueScan scan(KeyRange range, long revision, Runnable stillAllowed) {
         return revision == revisions.stored()
                 ? new LatestRevisionScan(reader, range)
-                : new HistoricalScan(reader, range, revisions.past(revision), stillAllowed);
+                : new HistoricalScan(reader, range, revisions.past(revision), false, stillAllowed);
     }
 }

@@ -218,7 +218,7 @@ public final class ShareTable {
             return put(withOrigin(joined.build(), command));
         }
         Share share = withOrigin(joined.build(), command);
-        // Taking the first step at once makes a small prefix ready before the caller gets its answer.
+        // Taking the first step at once makes a small prefix ready before the caller gets its response.
         return share.getStage() == Share.Stage.ADOPTING ? collectGarbage(share, command) : put(share);
     }
 
@@ -263,9 +263,9 @@ public final class ShareTable {
      * @throws KvException.Rejected SHARE_PAGE_LATE
      */
     public void inherit(Command command, long revision) {
-        SharedRowsResponse answer = command.getInherit().getRows();
-        shares.stream().filter(answer.getDroppedList()::contains).forEach(this::remove);
-        for (InheritedPage page : answer.getPagesList()) {
+        SharedRowsResponse response = command.getInherit().getRows();
+        shares.stream().filter(response.getDroppedList()::contains).forEach(this::remove);
+        for (InheritedPage page : response.getPagesList()) {
             Share source = page.getShare();
             Share copy = shares.stream()
                     .filter(known -> known.getSlot() == source.getSlot()
@@ -279,7 +279,7 @@ public final class ShareTable {
             }
             StandbyShareReplica replica = new StandbyShareReplica(new SharedPrefixWriter(
                     batch, keys, StandbyShareReplica.at(copy, revision), command.getProposerWallMillis()));
-            put(StandbyShareReplica.at(replica.store(page, answer.getHeader().getRevision()), revision));
+            put(StandbyShareReplica.at(replica.store(page, response.getHeader().getRevision()), revision));
         }
     }
 

@@ -24,20 +24,20 @@ final class StandbyPageBuilder {
 
     /** @param known the standby's copies of the records */
     SharedRowsResponse.Builder after(List<Share> known) {
-        SharedRowsResponse.Builder answer = SharedRowsResponse.newBuilder();
+        SharedRowsResponse.Builder response = SharedRowsResponse.newBuilder();
         known.stream()
                 .filter(copy -> shares.stream().noneMatch(share -> continues(share, copy)))
-                .forEach(answer::addDropped);
-        if (answer.getDroppedCount() > 0) {
-            return answer.setMore(true);
+                .forEach(response::addDropped);
+        if (response.getDroppedCount() > 0) {
+            return response.setMore(true);
         }
         for (Share share : shares) {
             Optional<Share> copy = SharedPrefixLookup.find(known, share.getPrefix());
             if (!budget.isExceeded() && (copy.isEmpty() || hasChanges(share, copy.get()))) {
-                answer.addPages(page(share, copy.map(Share::getSequence).orElse(0L)));
+                response.addPages(page(share, copy.map(Share::getSequence).orElse(0L)));
             }
         }
-        return answer.setMore(budget.isExceeded());
+        return response.setMore(budget.isExceeded());
     }
 
     /**

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 final class DeadlineCursor implements Cursor {
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     /** Reading the clock costs about as much as a step, so it is read only once in this many steps. */
-    private static final int STEPS_PER_LOOK = 8;
+    private static final int STEPS_PER_CLOCK_READ = 8;
 
     private final Cursor walk;
     private final LongSupplier nanoTime;
@@ -46,7 +46,7 @@ final class DeadlineCursor implements Cursor {
     @Override
     public void next() {
         walk.next();
-        if (++steps % STEPS_PER_LOOK == 0 && nanoTime.getAsLong() - startNanos > TIMEOUT_NANOS) {
+        if (++steps % STEPS_PER_CLOCK_READ == 0 && nanoTime.getAsLong() - startNanos > TIMEOUT_NANOS) {
             throw new ScanTooSlowException();
         }
     }

@@ -16,6 +16,9 @@ final class RocksCursor implements Cursor {
     private final RocksIterator iterator;
     private final CorruptionMarker corruptionMarker;
 
+    /** Whether the iterator is at a row. It is kept here, because each question to the iterator is a native call. */
+    private boolean valid;
+
     RocksCursor(
             RocksIterator iterator,
             ReadOptions readOptions,
@@ -40,7 +43,7 @@ final class RocksCursor implements Cursor {
 
     @Override
     public boolean valid() {
-        return iterator.isValid();
+        return valid;
     }
 
     @Override
@@ -87,7 +90,8 @@ final class RocksCursor implements Cursor {
      * rows.
      */
     private void checkStatus() {
-        if (iterator.isValid()) {
+        valid = iterator.isValid();
+        if (valid) {
             return;
         }
         try {

@@ -40,7 +40,7 @@ import org.rocksdb.Slice;
  * <p>One thread writes and looks for ranges; any thread scans.
  */
 final class TombstoneRanges {
-    private static final int DELETIONS_PER_LOOK = 1024;
+    private static final int DELETIONS_PER_SCAN = 1024;
     /** The fewest tombstones that are worth a jump. A scan steps over fewer just as quickly. */
     private static final int MIN_TOMBSTONES = 128;
 
@@ -67,7 +67,7 @@ final class TombstoneRanges {
 
     private final RocksDB rocks;
     private final ColumnFamilyHandle family;
-    private int deletionsSinceLook;
+    private int deletionsSinceScan;
     /** The ranges in key order; no two touch. The writing thread replaces the list, and scanning threads read it. */
     private volatile List<EmptyRange> ranges = List.of();
 
@@ -129,9 +129,9 @@ final class TombstoneRanges {
      */
     void afterDelete(byte[] key, long write) {
         join(key, write);
-        if (++deletionsSinceLook >= DELETIONS_PER_LOOK) {
-            deletionsSinceLook = 0;
-            lookAround(key, write);
+        if (++deletionsSinceScan >= DELETIONS_PER_SCAN) {
+            deletionsSinceScan = 0;
+            scanAround(key, write);
         }
     }
 
@@ -175,7 +175,7 @@ final class TombstoneRanges {
         }
     }
 
-    private void lookAround(byte[] key, long write) {
+    private void scanAround(byte[] key, long write) {
         List<EmptyRange> all = ranges;
         int last = firstEndingAfter(all, key);
         if (last < all.size() && all.get(last).holds(key)) {

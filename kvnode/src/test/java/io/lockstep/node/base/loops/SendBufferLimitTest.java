@@ -33,11 +33,11 @@ import org.junit.jupiter.api.condition.OS;
 @Tag("full")
 @EnabledOnOs(OS.LINUX)
 class SendBufferLimitTest {
-    private static final int ANSWER_BYTES = 64 << 10;
-    private static final int ANSWERS_THAT_FIT = 16;
+    private static final int RESPONSE_BYTES = 64 << 10;
+    private static final int RESPONSES_THAT_FIT = 16;
 
     private final AdmissionControl admission = TestAdmission.control();
-    private final SendBufferLimit limit = new SendBufferLimit(ANSWERS_THAT_FIT * ANSWER_BYTES, admission);
+    private final SendBufferLimit limit = new SendBufferLimit(RESPONSES_THAT_FIT * RESPONSE_BYTES, admission);
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final BlockingQueue<Channel> accepted = new LinkedBlockingQueue<>();
     private final List<Socket> clients = new ArrayList<>();
@@ -47,7 +47,7 @@ class SendBufferLimitTest {
             .childHandler(new ChannelInitializer<EpollSocketChannel>() {
                 @Override
                 protected void initChannel(EpollSocketChannel socket) {
-                    socket.config().setSendBufferSize(2 * ANSWER_BYTES);
+                    socket.config().setSendBufferSize(2 * RESPONSE_BYTES);
                     limit.add(socket);
                     accepted.add(socket);
                 }
@@ -75,20 +75,20 @@ class SendBufferLimitTest {
     }
 
     private void answer(Channel connection) {
-        loop.submit(() -> connection.writeAndFlush(Unpooled.buffer().writeZero(ANSWER_BYTES)))
+        loop.submit(() -> connection.writeAndFlush(Unpooled.buffer().writeZero(RESPONSE_BYTES)))
                 .syncUninterruptibly();
     }
 
     @Test
     void clientsThatDoNotRead_areResetBeyondTheLimit() throws Exception {
         List<Channel> connections = new ArrayList<>();
-        while (connections.size() < 4 * ANSWERS_THAT_FIT) {
+        while (connections.size() < 4 * RESPONSES_THAT_FIT) {
             Channel connection = connect();
             connections.add(connection);
             answer(connection);
         }
 
-        assertThat(connections).filteredOn(Channel::isOpen).hasSizeBetween(2, ANSWERS_THAT_FIT * 3 / 2);
+        assertThat(connections).filteredOn(Channel::isOpen).hasSizeBetween(2, RESPONSES_THAT_FIT * 3 / 2);
         assertThat(connections).filteredOn(connection -> !connection.isOpen()).hasSize((int)
                 admission.dropCount(DropReason.SEND_BUFFERS));
         Socket reset =
@@ -102,9 +102,10 @@ class SendBufferLimitTest {
         answer(paused);
         Channel reading = connect();
 
-        for (int i = 0; i < 2 * ANSWERS_THAT_FIT; i++) {
+        for (int i = 0; i < 2 * RESPONSES_THAT_FIT; i++) {
             answer(reading);
-            assertThat(clients.get(1).getInputStream().readNBytes(ANSWER_BYTES)).hasSize(ANSWER_BYTES);
+            assertThat(clients.get(1).getInputStream().readNBytes(RESPONSE_BYTES))
+                    .hasSize(RESPONSE_BYTES);
         }
 
         assertThat(paused.isOpen()).isTrue();

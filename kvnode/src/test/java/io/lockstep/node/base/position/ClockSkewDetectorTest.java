@@ -46,7 +46,7 @@ final class ClockSkewDetectorTest {
     }
 
     @Test
-    void slowAnswer_provesNoDistance() {
+    void slowResponse_provesNoDistance() {
         assertThat(ClockSkewDetector.ahead(1000, 5000, 9000)).isZero();
         assertThat(ClockSkewDetector.ahead(1000, 400, 9000)).isEqualTo(600);
         assertThat(ClockSkewDetector.ahead(1000, 9600, 9000)).isEqualTo(-600);

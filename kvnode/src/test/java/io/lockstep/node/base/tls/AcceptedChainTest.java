@@ -33,7 +33,7 @@ class AcceptedChainTest {
 
     /** Returns how often three looks at the connection verify its chain. */
     private int verificationsOf(AcceptedChain accepted, long loadedNanos, long atMillis) {
-        for (int look = 0; look < 3; look++) {
+        for (int check = 0; check < 3; check++) {
             assertThat(accepted.refusal(new Review(loadedAt(loadedNanos), atMillis)))
                     .isEmpty();
         }

@@ -74,7 +74,7 @@ public final class TestClient {
         return socket;
     }
 
-    /** What the port answers to one request, or why there is no answer. With TLS 1.3 a refusal comes behind the handshake. */
+    /** What the port answers to one request, or why there is no response. With TLS 1.3 a refusal comes behind the handshake. */
     public String get(InetSocketAddress address, String version, String path) {
         try (SSLSocket socket = connect(address, version)) {
             socket.getOutputStream()

@@ -132,10 +132,10 @@ class InPlaceOfEtcdTest {
 
     /** Repeats the request until it is answered with 200. */
     private String http(String url, String body, String... headers) {
-        return answer(200, url, body, headers).body();
+        return response(200, url, body, headers).body();
     }
 
-    private HttpResponse<String> answer(int status, String url, String body, String... headers) {
+    private HttpResponse<String> response(int status, String url, String body, String... headers) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(here(url))).timeout(Duration.ofSeconds(30));
         if (!body.isEmpty()) {
@@ -145,11 +145,11 @@ class InPlaceOfEtcdTest {
             request.headers(headers);
         }
         return NamedNodes.served(() -> {
-            HttpResponse<String> answer = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            if (answer.statusCode() != status) {
-                throw new IOException(answer.body());
+            HttpResponse<String> response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            if (response.statusCode() != status) {
+                throw new IOException(response.body());
             }
-            return answer;
+            return response;
         });
     }
 
@@ -301,9 +301,11 @@ class InPlaceOfEtcdTest {
         String api = "http://127.0.0.1:2379/v3/";
         String key = "{\"key\":\"YQ==\"}";
         String nested = "{\"success\":[{\"request_txn\":{\"success\":[{\"request_range\":" + key + "}]}}]}";
-        for (String answer : List.of(
+        for (String response : List.of(
                 http(api + "kv/range", key), http(api + "kv/txn", nested), http(api + "maintenance/status", "{}"))) {
-            assertThat(answer).contains("raft_term").doesNotContain("served", "staleness", "lockstep", "feature_level");
+            assertThat(response)
+                    .contains("raft_term")
+                    .doesNotContain("served", "staleness", "lockstep", "feature_level");
         }
         assertThat(http(api + "kv/range", key, "Lockstep-Max-Staleness", "1s")).contains("served");
         assertThat(http(api + "kv/range", "{\"key\":\"YQ==\",\"min_revision\":1}"))
@@ -374,7 +376,7 @@ class InPlaceOfEtcdTest {
                 .contains("\"perm\":[{\"permType\":\"READWRITE\",\"range_end\":\"AA==\"}]");
         http(API + "auth/enable", "{}");
 
-        assertThat(answer(400, API + "auth/authenticate", root).body()).contains("authentication failed");
+        assertThat(response(400, API + "auth/authenticate", root).body()).contains("authentication failed");
     }
 
     @Test
@@ -412,7 +414,7 @@ class InPlaceOfEtcdTest {
         String[] options = {"lockstep-request-id", ticket + "/the-writer", "lockstep-ack", "all"};
 
         for (String outcome : List.of("executed", "repeated")) {
-            assertThat(answer(200, API + "kv/put", "{\"key\":\"YQ==\"}", options)
+            assertThat(response(200, API + "kv/put", "{\"key\":\"YQ==\"}", options)
                             .headers()
                             .map())
                     .containsEntry("lockstep-numbered", List.of(outcome))

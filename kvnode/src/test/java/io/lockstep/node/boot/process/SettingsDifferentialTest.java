@@ -141,7 +141,7 @@ final class SettingsDifferentialTest {
                         .timeout(Duration.ofSeconds(3))
                         .build())
                 .anyMatch(request -> HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                        .handle((answer, failure) -> answer != null && answer.statusCode() == 200)
+                        .handle((response, failure) -> response != null && response.statusCode() == 200)
                         .join());
     }
 

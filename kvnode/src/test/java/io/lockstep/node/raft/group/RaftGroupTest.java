@@ -41,10 +41,10 @@ class RaftGroupTest {
             follower.group.snapshots().offer().get(1, TimeUnit.MINUTES);
             int count = (int) follower.state.appliedIndex() + 1;
 
-            var answer = new LateRequest(leader.config(), follower.config(), leader.group.term())
+            var response = new LateRequest(leader.config(), follower.config(), leader.group.term())
                     .sendFirstEntries(leader.group.transport, count);
 
-            assertThat(answer.get(1, TimeUnit.MINUTES))
+            assertThat(response.get(1, TimeUnit.MINUTES))
                     .isInstanceOfSatisfying(
                             AppendEntriesResponse.class,
                             done -> assertThat(done.getSuccess()).isTrue());

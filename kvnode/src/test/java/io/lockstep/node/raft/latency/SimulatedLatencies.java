@@ -76,7 +76,7 @@ final class SimulatedLatencies {
 
     private void endRound(int member, Map<Long, LatencyReport> reports) {
         Map<Long, Long> roundTrips = up().filter(to -> to != member)
-                .collect(Collectors.toMap(Long::valueOf, to -> 1_000 * answerMillis(member, to)));
+                .collect(Collectors.toMap(Long::valueOf, to -> 1_000 * responseMillis(member, to)));
         samples.get(member)
                 .add(new LatencyRound(
                         nanos(), reports, roundTrips, logBytes, member == leader ? leadersTransferNanos : 0));
@@ -92,7 +92,7 @@ final class SimulatedLatencies {
                 });
     }
 
-    private long answerMillis(int from, int to) {
+    private long responseMillis(int from, int to) {
         return roundTripMillis.applyAsLong(from, to)
                 + paddingMillis.applyAsLong(from, to) * samples.get(from).paddingBytes() / BandwidthProbes.BYTES;
     }

@@ -165,9 +165,9 @@ final class SimulatedDriver {
     private void askHealth(int voter) {
         long sentAt = cluster.now;
         cluster.send(self.id, voter, Channel.CONTROL, () -> {
-            Health answer = cluster.member(voter).driver.health;
+            Health response = cluster.member(voter).driver.health;
             cluster.respond(voter, self.id, Channel.CONTROL, () -> {
-                reports[voter] = answer;
+                reports[voter] = response;
                 askedAt[voter] = sentAt;
             });
         });

@@ -169,7 +169,7 @@ class ElectionCrashTest {
     }
 
     private RequestVoteResponse askForVote(PeerTransport candidate, long term) throws Exception {
-        CompletableFuture<Message> answer = new CompletableFuture<>();
+        CompletableFuture<Message> response = new CompletableFuture<>();
         RequestVoteRequest request = RequestVoteRequest.newBuilder()
                 .setGroupId("lockstep-" + Long.toHexString(CLUSTER))
                 .setServerId(PeerIds.text(second.address()))
@@ -183,8 +183,8 @@ class ElectionCrashTest {
                 1,
                 Lane.CONTROL,
                 request,
-                new PendingRequest(10_000, Runnable::run, (message, error) -> answer.complete(message)));
-        return (RequestVoteResponse) answer.get(60, TimeUnit.SECONDS);
+                new PendingRequest(10_000, Runnable::run, (message, error) -> response.complete(message)));
+        return (RequestVoteResponse) response.get(60, TimeUnit.SECONDS);
     }
 
     private StablePBMeta voteOnDisk() throws IOException {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** A leader's request that arrives when its follower has got further by other means. */
 public record LateRequest(RaftConfig leader, RaftConfig follower, long term) {
-    /** Sends so many empty entries from the start of the log, and returns the answer. */
+    /** Sends so many empty entries from the start of the log, and returns the response. */
     public CompletableFuture<Message> sendFirstEntries(PeerTransport transport, int count) throws RemotingException {
         EntryMeta entry = EntryMeta.newBuilder()
                 .setTerm(term)
@@ -31,18 +31,18 @@ public record LateRequest(RaftConfig leader, RaftConfig follower, long term) {
                 .addAllEntries(Collections.nCopies(count, entry))
                 .setData(ByteString.EMPTY)
                 .build();
-        CompletableFuture<Message> answer = new CompletableFuture<>();
+        CompletableFuture<Message> response = new CompletableFuture<>();
         transport.send(
                 follower.me().memberId(),
                 Lane.APPEND,
                 request,
                 new PendingRequest(20_000, Runnable::run, (result, error) -> {
                     if (error == null) {
-                        answer.complete((Message) result);
+                        response.complete((Message) result);
                     } else {
-                        answer.completeExceptionally(error);
+                        response.completeExceptionally(error);
                     }
                 }));
-        return answer;
+        return response;
     }
 }

@@ -176,10 +176,10 @@ class PeerTransportTest {
         awaitCalls(sender);
         byte[] buffer = new byte[100_000];
         java.util.Arrays.fill(buffer, (byte) 'a');
-        var answer = sender.calls()
+        var response = sender.calls()
                 .call(2, "k", com.google.protobuf.UnsafeByteOperations.unsafeWrap(buffer), Duration.ofSeconds(10));
         java.util.Arrays.fill(buffer, (byte) 'b');
-        answer.get(60, TimeUnit.SECONDS);
+        response.get(60, TimeUnit.SECONDS);
         assertThat(seen.join().toStringUtf8()).isEqualTo("a".repeat(100_000));
     }
 
@@ -233,11 +233,11 @@ class PeerTransportTest {
             return new CompletableFuture<>();
         });
         awaitCalls(caller);
-        var answer = caller.calls().call(2, "silent", ByteString.EMPTY, Duration.ofMinutes(5));
+        var response = caller.calls().call(2, "silent", ByteString.EMPTY, Duration.ofMinutes(5));
         arrived.get(60, TimeUnit.SECONDS);
         called.close();
         open.remove(called);
-        assertEnds(answer, KvException.Unknown.class, KvError.TIMEOUT_CONNECTION_LOST);
+        assertEnds(response, KvException.Unknown.class, KvError.TIMEOUT_CONNECTION_LOST);
         ConcurrentLinkedQueue<PeerMember> ready = new ConcurrentLinkedQueue<>();
         caller.onPeerReady(ready::add);
         start(two);
@@ -334,7 +334,7 @@ class PeerTransportTest {
                 .first()
                 .execute(() -> caller.clientCalls()
                         .call(2, "k", ByteString.EMPTY, TIMEOUT)
-                        .whenComplete((answer, error) ->
+                        .whenComplete((response, error) ->
                                 there.complete(error == null && TestLoops.CLIENTS.current() != null)));
         assertThat(there.get(60, TimeUnit.SECONDS)).isTrue();
     }
@@ -402,7 +402,7 @@ class PeerTransportTest {
         start(two)
                 .serve(new RaftRequestDispatcher("g", two, new FirstEntryAppendFilter(() -> false, () -> 0), () -> {}));
         await().atMost(TIMEOUT).until(() -> caller.isUsable(2));
-        CompletableFuture<Message> answer = new CompletableFuture<>();
+        CompletableFuture<Message> response = new CompletableFuture<>();
         RpcRequests.RequestVoteRequest forged = RpcRequests.RequestVoteRequest.newBuilder()
                 .setGroupId("g")
                 .setServerId("127.0.0.1:1")
@@ -412,8 +412,8 @@ class PeerTransportTest {
                 .setLastLogTerm(99)
                 .setPreVote(false)
                 .build();
-        caller.send(2, Lane.CONTROL, forged, new PendingRequest(5_000, Runnable::run, (a, e) -> answer.complete(a)));
-        assertThat(((RpcRequests.ErrorResponse) answer.get(60, TimeUnit.SECONDS)).getErrorMsg())
+        caller.send(2, Lane.CONTROL, forged, new PendingRequest(5_000, Runnable::run, (a, e) -> response.complete(a)));
+        assertThat(((RpcRequests.ErrorResponse) response.get(60, TimeUnit.SECONDS)).getErrorMsg())
                 .contains("does not belong on this stream");
     }
 
@@ -555,7 +555,7 @@ class PeerTransportTest {
                 task -> {
                     throw new RejectedExecutionException("full");
                 },
-                (answer, error) -> {
+                (response, error) -> {
                     seen.complete(error);
                     throw new IllegalStateException("a closure that fails");
                 });
@@ -660,8 +660,8 @@ class PeerTransportTest {
                 .join();
     }
 
-    private static void assertEnds(CompletableFuture<?> answer, Class<? extends KvException> kind, KvError error) {
-        assertThatThrownBy(() -> answer.get(10, TimeUnit.SECONDS))
+    private static void assertEnds(CompletableFuture<?> response, Class<? extends KvException> kind, KvError error) {
+        assertThatThrownBy(() -> response.get(10, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .cause()
                 .isInstanceOfSatisfying(
@@ -670,7 +670,7 @@ class PeerTransportTest {
     }
 
     private static PendingRequest ignored() {
-        return new PendingRequest(1_000, Runnable::run, (answer, error) -> {});
+        return new PendingRequest(1_000, Runnable::run, (response, error) -> {});
     }
 
     private static RpcRequests.PingRequest ping() {
@@ -692,11 +692,11 @@ class PeerTransportTest {
 
     private static final class Recorder extends RaftService {
         private final ConcurrentLinkedQueue<Long> arrived;
-        private final boolean answers;
+        private final boolean responses;
 
-        Recorder(ConcurrentLinkedQueue<Long> arrived, boolean answers) {
+        Recorder(ConcurrentLinkedQueue<Long> arrived, boolean responses) {
             this.arrived = arrived;
-            this.answers = answers;
+            this.responses = responses;
         }
 
         @Override
@@ -712,7 +712,7 @@ class PeerTransportTest {
         @Override
         void serve(InboundStream stream, Inbound frame) {
             arrived.add(((RpcRequests.AppendEntriesRequest) frame.message()).getPrevLogIndex());
-            if (answers) {
+            if (responses) {
                 stream.answer(frame.id(), RaftRequestDispatcher.error("seen"));
             }
         }

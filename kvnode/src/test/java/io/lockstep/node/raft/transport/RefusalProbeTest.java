@@ -44,12 +44,13 @@ class RefusalProbeTest {
 
     @ParameterizedTest
     @CsvSource({"0,true", "1,false"})
-    void port_thatHangsUp_refusesUnlessItAnswersTheNextConnection(int answerBytes, boolean expected) throws Exception {
+    void port_thatHangsUp_refusesUnlessItAnswersTheNextConnection(int responseBytes, boolean expected)
+            throws Exception {
         var refused = probe(20_000);
         port.accept().close();
         try (Socket second = port.accept()) {
             second.getInputStream().readNBytes(PREFACE_BYTES);
-            second.getOutputStream().write(new byte[answerBytes]);
+            second.getOutputStream().write(new byte[responseBytes]);
         }
 
         assertThat(refused.get()).isEqualTo(expected);

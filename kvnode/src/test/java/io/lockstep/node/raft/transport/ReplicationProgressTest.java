@@ -28,10 +28,10 @@ class ReplicationProgressTest {
     void installedSnapshot_isWhatThePeerHas_asSoonAsItIsSentNoMore() {
         List<Long> matched = new ArrayList<>();
         PendingRequest.Callback observed =
-                progress.observe(UP_TO_42, (answer, error) -> matched.add(progress.matchedIndex()));
+                progress.observe(UP_TO_42, (response, error) -> matched.add(progress.matchedIndex()));
         assertThat(progress.isInstalling()).isTrue();
 
-        observed.complete(answer(true), null);
+        observed.complete(response(true), null);
 
         assertThat(progress.isInstalling()).isFalse();
         assertThat(matched).containsExactly(42L);
@@ -39,13 +39,13 @@ class ReplicationProgressTest {
 
     @Test
     void refusedSnapshot_isNothing() {
-        progress.observe(UP_TO_42, (answer, error) -> {}).complete(answer(false), null);
+        progress.observe(UP_TO_42, (response, error) -> {}).complete(response(false), null);
 
         assertThat(progress.matchedIndex()).isZero();
         assertThat(progress.isInstalling()).isFalse();
     }
 
-    private static InstallSnapshotResponse answer(boolean success) {
+    private static InstallSnapshotResponse response(boolean success) {
         return InstallSnapshotResponse.newBuilder()
                 .setTerm(1)
                 .setSuccess(success)
@@ -54,7 +54,7 @@ class ReplicationProgressTest {
 
     /** The watchdog ends a leader whose peers seem to lack entries. */
     @Test
-    void answersInAnotherOrder_takeNothingBack() {
+    void responsesInAnotherOrder_takeNothingBack() {
         Runnable large = entriesUpTo(1, 90);
         Runnable small = entriesUpTo(1, 100);
         small.run();
@@ -83,7 +83,7 @@ class ReplicationProgressTest {
         assertThat(progress.hasAllCommittedAt(afterNanos)).isFalse();
     }
 
-    /** Sends a request with the commit index 100; the peer's answer comes when that is run. */
+    /** Sends a request with the commit index 100; the peer's response comes when that is run. */
     private Runnable entriesUpTo(long term, long index) {
         AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
                 .setGroupId("group")
@@ -99,7 +99,7 @@ class ReplicationProgressTest {
                 .setTerm(term)
                 .setSuccess(true)
                 .build();
-        PendingRequest.Callback observed = progress.observe(request, (answer, error) -> {});
+        PendingRequest.Callback observed = progress.observe(request, (response, error) -> {});
         return () -> observed.complete(has, null);
     }
 }

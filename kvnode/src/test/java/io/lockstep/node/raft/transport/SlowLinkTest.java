@@ -44,7 +44,7 @@ class SlowLinkTest {
     /** Steps of 100 ms that outlast that timeout. */
     private static final int STEPS = 32;
 
-    private static final Message ANSWER = RpcRequests.AppendEntriesResponse.newBuilder()
+    private static final Message RESPONSE = RpcRequests.AppendEntriesResponse.newBuilder()
             .setTerm(1)
             .setSuccess(true)
             .build();
@@ -59,10 +59,10 @@ class SlowLinkTest {
             .setPreVote(true)
             .build();
 
-    private final Queue<Runnable> heldAnswers = new ConcurrentLinkedQueue<>();
-    private volatile boolean holdsAnswers;
+    private final Queue<Runnable> heldResponses = new ConcurrentLinkedQueue<>();
+    private volatile boolean holdsResponses;
     private volatile boolean leads = true;
-    private volatile Message answer = ANSWER;
+    private volatile Message response = RESPONSE;
     private final EventLoops clientLoops = EventLoops.forClients();
     private List<PeerMember> members;
     private MeteredLink relay;
@@ -104,7 +104,7 @@ class SlowLinkTest {
         CompletableFuture<Object> behindIt = send(entries(1));
         long sentNanos = link.progress().lastActivityNanos();
         for (int step = 0; step < STEPS; step++) {
-            assertThat(send(heartbeat().build()).join()).isEqualTo(ANSWER);
+            assertThat(send(heartbeat().build()).join()).isEqualTo(RESPONSE);
             relay.pass(32 << 10);
             Thread.sleep(100);
         }
@@ -113,7 +113,7 @@ class SlowLinkTest {
                 .as("activity for the watchdog")
                 .isPositive();
         relay.pass(2 << 20);
-        assertThat(List.of(large.join(), behindIt.join())).containsOnly(ANSWER);
+        assertThat(List.of(large.join(), behindIt.join())).containsOnly(RESPONSE);
     }
 
     @Test
@@ -141,7 +141,7 @@ class SlowLinkTest {
         await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> {
             assertThat(client.checkConnection(PeerIds.of(link.peer().address()).getEndpoint()))
                     .isTrue();
-            assertThat(send(entries(4_000)).join()).isEqualTo(ANSWER);
+            assertThat(send(entries(4_000)).join()).isEqualTo(RESPONSE);
             return control.isEnded() && link.isComplete();
         });
     }
@@ -171,7 +171,7 @@ class SlowLinkTest {
     @Test
     void forwardedWrite_toAMemberThatAsksForVotes_isNoCongestion() throws Exception {
         congestByAForwardedWrite();
-        holdsAnswers = false;
+        holdsResponses = false;
 
         sendFromFar(PRE_VOTE).join();
 
@@ -185,19 +185,19 @@ class SlowLinkTest {
         relay.stopBusiest();
         forward(16 << 20);
         sendFromFar(heartbeat().build()).join();
-        holdsAnswers = true;
+        holdsResponses = true;
         var unanswered = sendFromFar(heartbeat().build());
         trickleUntil(() -> isCongested(near, 2) && isCongested(far, 1));
         return unanswered;
     }
 
     @Test
-    void entries_whoseAnswerIsLost_timeOut_althoughLaterOnesAreAnswered() throws Exception {
-        holdsAnswers = true;
+    void entries_whoseResponseIsLost_timeOut_althoughLaterOnesAreAnswered() throws Exception {
+        holdsResponses = true;
         CompletableFuture<Object> lost = send(entries(1));
-        await().atMost(TIMEOUT).until(() -> !heldAnswers.isEmpty());
-        holdsAnswers = false;
-        await().atMost(TIMEOUT).until(() -> send(entries(1)).join().equals(ANSWER) && lost.isDone());
+        await().atMost(TIMEOUT).until(() -> !heldResponses.isEmpty());
+        holdsResponses = false;
+        await().atMost(TIMEOUT).until(() -> send(entries(1)).join().equals(RESPONSE) && lost.isDone());
         assertThat(lost.join()).isInstanceOf(InvokeTimeoutException.class);
     }
 
@@ -205,7 +205,7 @@ class SlowLinkTest {
     void entries_ofAnEndedTerm_leaveTheLink() throws Exception {
         stopEntries();
         CompletableFuture<Object> waiting = send(entries(16 << 20));
-        answer = RpcRequests.AppendEntriesResponse.newBuilder()
+        response = RpcRequests.AppendEntriesResponse.newBuilder()
                 .setTerm(2)
                 .setSuccess(false)
                 .build();
@@ -269,7 +269,7 @@ class SlowLinkTest {
         await().atMost(TIMEOUT).until(() -> before.isEnded() && link.isComplete());
         assertThat(PeerTransportTest.ask(link, LinkConnector::isKnownUnreachable))
                 .isFalse();
-        assertThat(send(entries(1)).join()).isEqualTo(ANSWER);
+        assertThat(send(entries(1)).join()).isEqualTo(RESPONSE);
     }
 
     @Test
@@ -286,7 +286,7 @@ class SlowLinkTest {
 
     @Test
     void vote_thatWaitsSecondsForTheDisk_isAnswered() throws Exception {
-        holdsAnswers = true;
+        holdsResponses = true;
         CompletableFuture<Object> vote = send(RpcRequests.RequestVoteRequest.newBuilder()
                 .setGroupId("g")
                 .setServerId("a")
@@ -297,13 +297,13 @@ class SlowLinkTest {
                 .setPreVote(false)
                 .build());
         Thread.sleep(STEPS * 100);
-        heldAnswers.remove().run();
-        assertThat(vote.join()).isEqualTo(ANSWER);
+        heldResponses.remove().run();
+        assertThat(vote.join()).isEqualTo(RESPONSE);
     }
 
     @Test
     void snapshot_timesOutOnlyOnceThePeerAsksForNoMoreChunks() throws Exception {
-        holdsAnswers = true;
+        holdsResponses = true;
         CompletableFuture<Object> install = send(RpcRequests.InstallSnapshotRequest.newBuilder()
                 .setGroupId("g")
                 .setServerId("a")
@@ -366,7 +366,7 @@ class SlowLinkTest {
                 PeerIds.of(to.address()).getEndpoint(),
                 request,
                 null,
-                (response, error) -> outcome.complete(error == null ? response : error),
+                (received, error) -> outcome.complete(error == null ? received : error),
                 timeoutMillis);
         return outcome;
     }
@@ -425,10 +425,10 @@ class SlowLinkTest {
 
         @Override
         void serve(InboundStream stream, Inbound frame) {
-            if (holdsAnswers) {
-                heldAnswers.add(() -> stream.answer(frame.id(), answer));
+            if (holdsResponses) {
+                heldResponses.add(() -> stream.answer(frame.id(), response));
             } else {
-                stream.answer(frame.id(), answer);
+                stream.answer(frame.id(), response);
             }
         }
 

@@ -69,9 +69,9 @@ class AuthenticateHandlerTest {
                 .setName("ann")
                 .setPassword(password)
                 .build();
-        CompletableFuture<AuthenticateResponse> answer =
+        CompletableFuture<AuthenticateResponse> response =
                 rpc.handle(request, RpcCall.begin(Long.MAX_VALUE, TimeUnit.SECONDS.toNanos(30)));
-        return answer.join().getToken();
+        return response.join().getToken();
     }
 
     @Test

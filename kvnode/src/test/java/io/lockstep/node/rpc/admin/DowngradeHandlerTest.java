@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DowngradeHandlerTest {
-    private static DowngradeResponse answer(DowngradeRequest.DowngradeAction action, String version) {
+    private static DowngradeResponse response(DowngradeRequest.DowngradeAction action, String version) {
         return DowngradeHandler.answer(
                 DowngradeRequest.newBuilder()
                         .setAction(action)
@@ -24,7 +24,7 @@ class DowngradeHandlerTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "3", "x", "3.4.0.0", "v3.4"})
     void validate_noVersion_isRefused(String target) {
-        assertThatThrownBy(() -> answer(DowngradeRequest.DowngradeAction.VALIDATE, target))
+        assertThatThrownBy(() -> response(DowngradeRequest.DowngradeAction.VALIDATE, target))
                 .isInstanceOf(KvException.Rejected.class)
                 .hasMessage("etcdserver: wrong downgrade target version format");
     }
@@ -32,13 +32,13 @@ class DowngradeHandlerTest {
     @ParameterizedTest
     @ValueSource(strings = {"3.7", "3.5", "3.4", "3.3", "4.4", "2.4.0"})
     void validate_anotherLevel_isRefused(String target) {
-        assertThatThrownBy(() -> answer(DowngradeRequest.DowngradeAction.VALIDATE, target))
+        assertThatThrownBy(() -> response(DowngradeRequest.DowngradeAction.VALIDATE, target))
                 .hasMessage("etcdserver: invalid downgrade target version");
     }
 
     @Test
     void enable_evenTheLevelBefore_isRefused() {
-        assertThatThrownBy(() -> answer(DowngradeRequest.DowngradeAction.ENABLE, "3.6"))
+        assertThatThrownBy(() -> response(DowngradeRequest.DowngradeAction.ENABLE, "3.6"))
                 .hasMessageStartingWith("lockstep: there is no older level");
     }
 
@@ -56,7 +56,7 @@ class DowngradeHandlerTest {
 
     @Test
     void validate_theLevelBefore_answersTheClustersVersion() {
-        assertThat(answer(DowngradeRequest.DowngradeAction.VALIDATE, "3.6.0").getVersion())
+        assertThat(response(DowngradeRequest.DowngradeAction.VALIDATE, "3.6.0").getVersion())
                 .isEqualTo("3.7");
     }
 }

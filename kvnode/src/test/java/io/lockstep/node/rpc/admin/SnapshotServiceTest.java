@@ -130,7 +130,7 @@ class SnapshotServiceTest {
         }
 
         @Override
-        public void send(SnapshotResponse answer, List<EncodedEvents> events) {
+        public void send(SnapshotResponse response, List<EncodedEvents> events) {
             full.set(true);
         }
 

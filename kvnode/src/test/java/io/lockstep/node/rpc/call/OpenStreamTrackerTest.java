@@ -77,7 +77,7 @@ class OpenStreamTrackerTest {
         }
 
         @Override
-        public void send(WatchResponse answer, List<EncodedEvents> events) {
+        public void send(WatchResponse response, List<EncodedEvents> events) {
             sent++;
         }
 

@@ -33,8 +33,8 @@ class SocketBacklogTest {
     void calls_behindAPingOfHalfTheirTimeout_areRefused() {
         assertThat(turns(9, SocketBacklog.CROWD)).isEqualTo(Verdict.SERVE);
         assertThat(turns(1, SocketBacklog.CROWD)).isEqualTo(Verdict.REFUSE);
-        assertThat(backlog.onAnswer(0xDEAD)).isFalse();
-        assertThat(backlog.onAnswer(pings.get(5))).isTrue();
+        assertThat(backlog.onResponse(0xDEAD)).isFalse();
+        assertThat(backlog.onResponse(pings.get(5))).isTrue();
         assertThat(turns(1, SocketBacklog.CROWD)).isEqualTo(Verdict.SERVE);
     }
 

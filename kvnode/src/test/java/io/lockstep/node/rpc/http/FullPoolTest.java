@@ -91,8 +91,8 @@ class FullPoolTest {
         // One on the thread, one in the queue; that a third is refused shows that both are there.
         Awaitility.await().until(() -> {
             CompletableFuture<Boolean> refused = new CompletableFuture<>();
-            var answer = kv.txn(SCAN);
-            answer.addListener(() -> refused.complete(true), Runnable::run);
+            var response = kv.txn(SCAN);
+            response.addListener(() -> refused.complete(true), Runnable::run);
             return refused.completeOnTimeout(false, 300, TimeUnit.MILLISECONDS).get();
         });
     }

@@ -88,7 +88,7 @@ class Http1LinkTest {
     }
 
     @Test
-    void connection_idleAfterAnAnswer_isClosed() throws IOException {
+    void connection_idleAfterAResponse_isClosed() throws IOException {
         try (Socket socket = port.connect()) {
             TestPort.write(socket, "GET /version HTTP/1.1\r\nHost: x\r\n\r\n");
 
@@ -113,18 +113,18 @@ class Http1LinkTest {
     @Test
     void requests_pipelined_areAnsweredInOrder() throws IOException {
         String get = " HTTP/1.1\r\nHost: x\r\n\r\n";
-        String answers = talk("GET /metrics" + get + "GET /version" + get + "GET /health" + get + "GET /nope" + get);
+        String responses = talk("GET /metrics" + get + "GET /version" + get + "GET /health" + get + "GET /nope" + get);
 
-        int metrics = answers.indexOf("etcd_server_has_leader");
-        int version = answers.indexOf("etcdcluster\":");
-        int health = answers.indexOf("{\"health\"");
-        int nope = answers.indexOf("404 page not found");
+        int metrics = responses.indexOf("etcd_server_has_leader");
+        int version = responses.indexOf("etcdcluster\":");
+        int health = responses.indexOf("{\"health\"");
+        int nope = responses.indexOf("404 page not found");
         assertThat(metrics).isPositive().isLessThan(version);
         assertThat(health).isGreaterThan(version).isLessThan(nope);
     }
 
     @Test
-    void client_leavingBeforeTheAnswer_cancelsItsCall() throws IOException {
+    void client_leavingBeforeTheResponse_cancelsItsCall() throws IOException {
         port.node.silent = true;
         try (Socket socket = port.connect()) {
             TestPort.write(socket, "POST /v3/kv/put HTTP/1.1\r\nContent-Length: 14\r\n\r\n{\"key\":\"Zm9v\"}");

@@ -94,7 +94,7 @@ class JsonMemoryTest {
         TestPort.write(socket, "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
         String chunk = Integer.toHexString(PIECE) + "\r\n" + "a".repeat(PIECE) + "\r\n";
 
-        // It sends on while the answer is there, as clients do that first send and then read.
+        // It sends on while the response is there, as clients do that first send and then read.
         for (int sent = 0; sent < LIMITS.maxBodyBytes() + 5 * PIECE; sent += PIECE) {
             TestPort.write(socket, chunk);
         }
@@ -132,7 +132,7 @@ class JsonMemoryTest {
 
     @Test
     @Tag("full")
-    void answersNeverRead_moreThanThereIsMemoryFor_endTheOldest() throws Exception {
+    void responsesNeverRead_moreThanThereIsMemoryFor_endTheOldest() throws Exception {
         port = new TestPort(TestPort.LIMITS, LIMITS);
         String value = Base64.getEncoder().encodeToString(new byte[400_000]);
         assertThat(port.post("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"" + value + "\"}")

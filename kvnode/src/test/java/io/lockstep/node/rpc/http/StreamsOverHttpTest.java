@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Streams over the JSON gateway, byte for byte where etcd's answers are known. */
+/** Streams over the JSON gateway, byte for byte where etcd's responses are known. */
 @Tag("full")
 class StreamsOverHttpTest {
     private final EchoStream echo = new EchoStream();
@@ -36,12 +36,12 @@ class StreamsOverHttpTest {
 
     @Test
     void objectsOneBehindTheOther_areAnsweredWithALineEach() throws Exception {
-        var answer = port.post("/v3/lease/keepalive", "{\"ID\":\"7\"}{\"ID\":8}\n {\"ID\":\"9\"} ");
+        var response = port.post("/v3/lease/keepalive", "{\"ID\":\"7\"}{\"ID\":8}\n {\"ID\":\"9\"} ");
 
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.body())
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.body())
                 .isEqualTo("{\"result\":{\"ID\":\"7\"}}\n{\"result\":{\"ID\":\"8\"}}\n{\"result\":{\"ID\":\"9\"}}\n");
-        assertThat(answer.headers().firstValue("content-type")).hasValue("application/json");
+        assertThat(response.headers().firstValue("content-type")).hasValue("application/json");
     }
 
     @Test
@@ -80,19 +80,19 @@ class StreamsOverHttpTest {
     }
 
     @Test
-    void failureBeforeAnyAnswer_hasItsHttpStatus() throws Exception {
-        var answer = port.post("/v3/lease/keepalive", "{\"ID\":\"13\"}");
+    void failureBeforeAnyResponse_hasItsHttpStatus() throws Exception {
+        var response = port.post("/v3/lease/keepalive", "{\"ID\":\"13\"}");
 
-        assertThat(answer.statusCode()).isEqualTo(404);
-        assertThat(answer.body()).isEqualTo(error(5, "etcdserver: requested lease not found"));
+        assertThat(response.statusCode()).isEqualTo(404);
+        assertThat(response.body()).isEqualTo(error(5, "etcdserver: requested lease not found"));
     }
 
     @Test
-    void failureBehindAnswers_isALineOfItsOwn() throws Exception {
-        var answer = port.post("/v3/lease/keepalive", "{\"ID\":\"7\"}{\"ID\":\"13\"}{\"ID\":\"8\"}");
+    void failureBehindResponses_isALineOfItsOwn() throws Exception {
+        var response = port.post("/v3/lease/keepalive", "{\"ID\":\"7\"}{\"ID\":\"13\"}{\"ID\":\"8\"}");
 
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.body())
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.body())
                 .isEqualTo("{\"result\":{\"ID\":\"7\"}}\n" + error(5, "etcdserver: requested lease not found"));
     }
 
@@ -114,10 +114,10 @@ class StreamsOverHttpTest {
                                 .statusCode()
                         == 503);
 
-        var answer = port.send("POST", "/v3/lease/keepalive", "{\"ID\":\"7\"}", "Grpc-Metadata-hasleader", "true");
+        var response = port.send("POST", "/v3/lease/keepalive", "{\"ID\":\"7\"}", "Grpc-Metadata-hasleader", "true");
 
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(answer.body()).isEqualTo(error(14, "etcdserver: no leader"));
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).isEqualTo(error(14, "etcdserver: no leader"));
     }
 
     @Test
@@ -161,9 +161,9 @@ class StreamsOverHttpTest {
     void timeLimit_ofTheClient_endsTheStream() throws Exception {
         echo.endWithClient = false;
 
-        var answer = port.send("POST", "/v3/lease/keepalive", "{\"ID\":\"7\"}", "Grpc-Timeout", "300m");
+        var response = port.send("POST", "/v3/lease/keepalive", "{\"ID\":\"7\"}", "Grpc-Timeout", "300m");
 
-        assertThat(answer.body()).isEqualTo("{\"result\":{\"ID\":\"7\"}}\n" + error(4, "context deadline exceeded"));
+        assertThat(response.body()).isEqualTo("{\"result\":{\"ID\":\"7\"}}\n" + error(4, "context deadline exceeded"));
     }
 
     @Test
@@ -183,7 +183,7 @@ class StreamsOverHttpTest {
     }
 
     @Test
-    void answers_notTaken_stopTheSender() throws IOException {
+    void responses_notTaken_stopTheSender() throws IOException {
         echo.answerSnapshotsWith(1000);
         try (Socket socket = new Socket()) {
             socket.setReceiveBufferSize(64 * 1024);

@@ -22,7 +22,7 @@ class StrictStreamsTest {
     private static final String PLAIN = "{\"create_request\":{\"key\":\"YQ==\"}}";
 
     /** Answers once, as a member of a standby would. */
-    private record OneAnswer(StreamCall<WatchResponse> call) implements StreamListener<WatchRequest> {
+    private record OneResponse(StreamCall<WatchResponse> call) implements StreamListener<WatchRequest> {
         @Override
         public CompletableFuture<?> onRequest(WatchRequest request) {
             call.send(WatchResponse.newBuilder()
@@ -43,7 +43,7 @@ class StrictStreamsTest {
 
     private static String watch(boolean strict, String body, String... headers) throws Exception {
         RpcMethodTable table = new RpcMethodTable(
-                List.of(new StreamRpc<>(WatchGrpc.getWatchMethod(), KEYS, json("watch"), 1, OneAnswer::new)));
+                List.of(new StreamRpc<>(WatchGrpc.getWatchMethod(), KEYS, json("watch"), 1, OneResponse::new)));
         try (TestPort port = new TestPort(new HttpAccessConfig(List.of(), List.of(), true, strict), table)) {
             return port.send("POST", "/v3/watch", body, headers).body();
         }

@@ -46,7 +46,7 @@ class WebSocketTest {
     }
 
     @Test
-    void messages_areRequestsAndAnswers() throws Exception {
+    void messages_areRequestsAndResponses() throws Exception {
         WebSocket socket = open("/v3/lease/keepalive");
 
         socket.sendText("{\"ID\":\"7\"}", true).join();
@@ -77,11 +77,11 @@ class WebSocketTest {
     @Test
     void frame_tooLong_endsTheConnection() throws Exception {
         try (Socket socket = port.connect()) {
-            BufferedReader answer = upgrade(socket);
+            BufferedReader response = upgrade(socket);
             byte[] textOf100000 = {(byte) 0x81, (byte) 0xff, 0, 0, 0, 0, 0, 1, (byte) 0x86, (byte) 0xa0, 0, 0, 0, 0};
             socket.getOutputStream().write(textOf100000);
 
-            assertThat(answer.readLine())
+            assertThat(response.readLine())
                     .as("a close frame with status 1009")
                     .startsWith("\u0088")
                     .contains("\u0003\u00f1");
@@ -96,18 +96,18 @@ class WebSocketTest {
         HttpLimits limits = new HttpLimits(ample, Duration.ofMillis(300), ample, 1024, 2048, 4096, 1 << 20);
         try (TestPort impatient = new TestPort(TestLimits.DEFAULTS, limits, echo.table());
                 Socket socket = impatient.connect()) {
-            BufferedReader answer = upgrade(socket);
+            BufferedReader response = upgrade(socket);
             if (isAfterAMessage) {
                 socket.getOutputStream().write(new byte[] {(byte) 0x81, (byte) 0x82, 0, 0, 0, 0, '{', '}'});
             }
             socket.getOutputStream().write(new byte[] {(byte) 0x81, (byte) 0x8a, 0, 0, 0, 0, '{'});
 
-            assertThat(answer.lines().collect(Collectors.joining())).contains("request timed out");
+            assertThat(response.lines().collect(Collectors.joining())).contains("request timed out");
         }
     }
 
     @Test
-    void callWithOneAnswer_isNoWebSocket() {
+    void callWithOneResponse_isNoWebSocket() {
         assertThatThrownBy(() -> open("/v3/kv/range")).hasMessageContaining("WebSocketHandshakeException");
     }
 
@@ -116,11 +116,11 @@ class WebSocketTest {
                 + "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
                 + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-        BufferedReader answer =
+        BufferedReader response =
                 new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
-        assertThat(answer.readLine()).startsWith("HTTP/1.1 101 ");
-        while (!answer.readLine().isEmpty()) {}
-        return answer;
+        assertThat(response.readLine()).startsWith("HTTP/1.1 101 ");
+        while (!response.readLine().isEmpty()) {}
+        return response;
     }
 
     private WebSocket open(String path) {

@@ -75,66 +75,66 @@ class CrossSiteAckWaiterTest {
     /** Puts a cart, which gets the sequence number 8. The sites b and c have confirmed all before it. */
     private CompletableFuture<ResponseHeader> putCart() {
         publish(share("carts/", 7, peer("b", 7), peer("c", 7)));
-        CompletableFuture<ResponseHeader> answer = submit(Command.newBuilder().setPut(put("carts/ada")));
+        CompletableFuture<ResponseHeader> response = submit(Command.newBuilder().setPut(put("carts/ada")));
         apply(share("carts/", 8, peer("b", 7), peer("c", 7)));
-        return answer;
+        return response;
     }
 
-    private static List<String> missing(CompletableFuture<ResponseHeader> answer) {
-        assertThat(answer).isCompleted();
-        return answer.join().getAckMissingSitesList();
+    private static List<String> missing(CompletableFuture<ResponseHeader> response) {
+        assertThat(response).isCompleted();
+        return response.join().getAckMissingSitesList();
     }
 
     @Test
     void put_waitsForEveryPeerButNotForLaterWrites() {
-        CompletableFuture<ResponseHeader> answer = putCart();
+        CompletableFuture<ResponseHeader> response = putCart();
 
         publish(share("carts/", 9, peer("b", 9), peer("c", 7)));
-        assertThat(answer).isNotDone();
+        assertThat(response).isNotDone();
         publish(share("carts/", 9, peer("b", 9), peer("c", 8)));
 
-        assertThat(missing(answer)).isEmpty();
+        assertThat(missing(response)).isEmpty();
     }
 
     @Test
     void put_deadlinePasses_namesThePeerThatHasNotConfirmed() {
-        CompletableFuture<ResponseHeader> answer = putCart();
+        CompletableFuture<ResponseHeader> response = putCart();
         publish(share("carts/", 8, peer("b", 8), peer("c", 7)));
 
         node.shareWaiters.onTick(call.deadlineNanos());
 
-        assertThat(missing(answer)).containsExactly("c");
-        assertThat(answer.join().getAckMissingList()).containsExactly((long) 'c');
+        assertThat(missing(response)).containsExactly("c");
+        assertThat(response.join().getAckMissingList()).containsExactly((long) 'c');
     }
 
     @Test
     void put_onePeerCutAndOneExpelled_namesBothWithoutWaiting() {
-        CompletableFuture<ResponseHeader> answer = putCart();
+        CompletableFuture<ResponseHeader> response = putCart();
 
         publish(share("carts/", 8, peer("b", 7).toBuilder().setCut(true).build()));
 
-        assertThat(missing(answer)).containsExactly("b", "c");
+        assertThat(missing(response)).containsExactly("b", "c");
     }
 
     @Test
     void put_prefixGetsAnotherOrigin_ignoresItsConfirmations() {
-        CompletableFuture<ResponseHeader> answer = putCart();
+        CompletableFuture<ResponseHeader> response = putCart();
 
         publish(share("carts/", 9, peer("b", 9), peer("c", 9)).toBuilder()
                 .setOrigin(2)
                 .build());
 
-        assertThat(missing(answer)).containsExactly("b", "c");
+        assertThat(missing(response)).containsExactly("b", "c");
     }
 
     @Test
     void put_sharingEndsBeforeItIsApplied_namesThePeersThatItHad() {
         publish(NOTES);
-        CompletableFuture<ResponseHeader> answer = submit(Command.newBuilder().setPut(put("notes/1")));
+        CompletableFuture<ResponseHeader> response = submit(Command.newBuilder().setPut(put("notes/1")));
 
         apply();
 
-        assertThat(missing(answer)).containsExactly("c");
+        assertThat(missing(response)).containsExactly("c");
     }
 
     @Test
@@ -158,7 +158,7 @@ class CrossSiteAckWaiterTest {
                 DeleteRangeRequest.newBuilder().setKey(copyFromUtf8("m")).setRangeEnd(copyFromUtf8("o"));
         TxnRequest.Builder nested =
                 TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestDeleteRange(notes));
-        CompletableFuture<ResponseHeader> answer = submit(Command.newBuilder()
+        CompletableFuture<ResponseHeader> response = submit(Command.newBuilder()
                 .setTxn(TxnRequest.newBuilder()
                         .addSuccess(RequestOp.newBuilder().setRequestPut(put("carts/ada")))
                         .addSuccess(RequestOp.newBuilder().setRequestTxn(nested))));
@@ -166,6 +166,6 @@ class CrossSiteAckWaiterTest {
 
         node.shareWaiters.onTick(call.deadlineNanos());
 
-        assertThat(missing(answer)).containsExactly("b", "c");
+        assertThat(missing(response)).containsExactly("b", "c");
     }
 }

@@ -20,7 +20,7 @@ class RangeResponseMarshallerTest {
     private final RangeResponseMarshaller marshaller = new RangeResponseMarshaller();
 
     @Property(tries = 200)
-    void answer_drainedOrRead_isTheSameMessage(
+    void response_drainedOrRead_isTheSameMessage(
             @ForAll List<byte[]> values, @ForAll long revision, @ForAll long count, @ForAll boolean more)
             throws IOException {
         List<KeyValue> kvs = values.stream()

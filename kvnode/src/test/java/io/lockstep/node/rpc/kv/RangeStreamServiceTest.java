@@ -130,8 +130,8 @@ class RangeStreamServiceTest {
         }
 
         @Override
-        public void send(RangeStreamResponse answer, List<EncodedEvents> events) {
-            chunks.add(answer.getRangeResponse());
+        public void send(RangeStreamResponse response, List<EncodedEvents> events) {
+            chunks.add(response.getRangeResponse());
         }
 
         @Override

@@ -61,8 +61,8 @@ class SharedReadsTest {
         }
 
         @Override
-        public RangeResponse withHeader(RangeResponse answer, ResponseHeader header) {
-            return answer.toBuilder().setHeader(header).build();
+        public RangeResponse withHeader(RangeResponse response, ResponseHeader header) {
+            return response.toBuilder().setHeader(header).build();
         }
     }
 
@@ -110,25 +110,26 @@ class SharedReadsTest {
         runPool();
         assertThat(herd)
                 .map(CompletableFuture::join)
-                .allMatch(answer -> answer.getCount() == 1 && answer.getHeader().getRevision() == 1);
+                .allMatch(response ->
+                        response.getCount() == 1 && response.getHeader().getRevision() == 1);
         assertThat(later.get(0).join().getCount()).isEqualTo(2);
         assertThat(scan.runs).isEqualTo(2);
         assertThat(node.gates).hasValue(1001);
     }
 
     @Test
-    void eachRead_needsItsOwnPermission_inTheViewOfItsAnswer() {
+    void eachRead_needsItsOwnPermission_inTheViewOfItsResponse() {
         scan.meanwhile = state::enableAuth;
         var permitted = List.of(read(scan), read(scan));
         var anonymous = read(scan, call -> call.setRequest(AccessRule.USER, null));
         runPool();
-        assertThat(permitted).allSatisfy(answer -> assertThat(answer).isCompleted());
+        assertThat(permitted).allSatisfy(response -> assertThat(response).isCompleted());
         assertThat(scan.runs).isEqualTo(2);
         assertThatThrownBy(anonymous::join).hasMessageContaining(KvError.USER_EMPTY.text());
     }
 
     @Test
-    void answers_areForgottenBeyondTheirMemory_andAfterTheirLastRead() {
+    void responses_areForgottenBeyondTheirMemory_andAfterTheirLastRead() {
         Scan other = new Scan();
         scan.bytes = SharedReads.MAX_BYTES / 2;
         other.bytes = scan.bytes;

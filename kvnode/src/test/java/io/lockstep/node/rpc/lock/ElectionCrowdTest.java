@@ -88,8 +88,8 @@ class ElectionCrowdTest {
         }
 
         @Override
-        public void send(LeaderResponse answer, List<EncodedEvents> events) {
-            seen.add(answer.getKv().getValue().toStringUtf8());
+        public void send(LeaderResponse response, List<EncodedEvents> events) {
+            seen.add(response.getKv().getValue().toStringUtf8());
         }
 
         @Override
@@ -102,7 +102,7 @@ class ElectionCrowdTest {
     void largeValue_waitsForMemory_andHoldsItUntilItIsRead() {
         String large = "v".repeat(100_000);
         ResponseMemory.Reservation others = memory.open(null, 1);
-        others.sendingChunk(ClientId.at(null), TestLimits.DEFAULTS.calls().maxAnswerBytes());
+        others.sendingChunk(ClientId.at(null), TestLimits.DEFAULTS.calls().maxResponseBytes());
         Observer observer = new Observer();
         observer.allowed = 2;
         state.put("e/1", "small");

@@ -59,11 +59,11 @@ class CallsTest {
     @Test
     void put_cancelledByItsClient_cancelsTheProposal() {
         port.node.silent = true;
-        ListenableFuture<PutResponse> answer =
+        ListenableFuture<PutResponse> response =
                 KVGrpc.newFutureStub(port.channel()).put(PUT);
         Awaitility.await().until(() -> port.node.unanswered.size() == 1);
 
-        answer.cancel(true);
+        response.cancel(true);
 
         Awaitility.await().until(() -> port.node.unanswered.get(0).isCancelled());
     }
@@ -71,18 +71,18 @@ class CallsTest {
     @ParameterizedTest
     @CsvSource({"TOO_MANY_REQUESTS, 2", "ANSWER_LOST, 1"})
     @SuppressWarnings("unchecked")
-    void txn_withoutMemoryForItsAnswer_isRepeatedOnlyIfItChangedNothing(KvError shortage, int proposals) {
+    void txn_withoutMemoryForItsResponse_isRepeatedOnlyIfItChangedNothing(KvError shortage, int proposals) {
         port.node.silent = true;
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         txn.addSuccessBuilder().setRequestPut(PUT);
-        ListenableFuture<?> answer = KVGrpc.newFutureStub(port.channel()).txn(txn.build());
+        ListenableFuture<?> response = KVGrpc.newFutureStub(port.channel()).txn(txn.build());
         Awaitility.await().until(() -> port.node.unanswered.size() == 1);
 
         port.node.silent = false;
         ((CompletableFuture<CommandResult>) port.node.unanswered.get(0))
                 .complete(new CommandResult(1, 1, 1, null, shortage, () -> {}));
 
-        Awaitility.await().until(answer::isDone);
+        Awaitility.await().until(response::isDone);
         assertThat(port.node.proposed).hasSize(proposals);
     }
 
@@ -229,13 +229,13 @@ class CallsTest {
     @Test
     void close_withACallUnderWay_endsItSoon() {
         port.node.silent = true;
-        ListenableFuture<PutResponse> answer =
+        ListenableFuture<PutResponse> response =
                 KVGrpc.newFutureStub(port.channel()).put(PUT);
         Awaitility.await().until(() -> port.node.unanswered.size() == 1);
 
         port.port.close();
 
-        Awaitility.await().atMost(Duration.ofSeconds(5)).until(answer::isDone);
+        Awaitility.await().atMost(Duration.ofSeconds(5)).until(response::isDone);
     }
 
     private KVGrpc.KVBlockingStub with(String name, String value) {

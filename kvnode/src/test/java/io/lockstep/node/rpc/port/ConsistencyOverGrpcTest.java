@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Where a read takes place, by the request's fields and by metadata, and what the answer says of it. */
+/** Where a read takes place, by the request's fields and by metadata, and what the response says of it. */
 class ConsistencyOverGrpcTest {
     private static final Metadata.Key<String> SERVED = key("lockstep-served");
     private static final Metadata.Key<String> STALENESS = key("lockstep-staleness-millis");

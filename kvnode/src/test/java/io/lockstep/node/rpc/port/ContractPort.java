@@ -54,7 +54,7 @@ final class ContractPort implements AutoCloseable {
     static final RpcLimits LIMITS = new RpcLimits(
             new RpcLimits.Requests(64 << 10, 128, TIMEOUT),
             TestPort.LIMITS.reads(),
-            new RpcLimits.Calls(1, 1, TestPort.LIMITS.calls().maxAnswerBytes()),
+            new RpcLimits.Calls(1, 1, TestPort.LIMITS.calls().maxResponseBytes()),
             new RpcLimits.Streams(1, TIMEOUT, TIMEOUT));
     static final SnapshotResponse BLOCK = SnapshotResponse.newBuilder()
             .setBlob(ByteString.copyFrom(new byte[32 << 10]))

@@ -56,7 +56,7 @@ class DroppedCallsTest {
                 .flush();
     }
 
-    private static RawHttp2.Answer afterTheTimeForReading(TestPort port, RawHttp2 client) throws IOException {
+    private static RawHttp2.Response afterTheTimeForReading(TestPort port, RawHttp2 client) throws IOException {
         client.await(Http2FrameTypes.DATA);
         client.ping().await(Http2FrameTypes.PING);
         port.skip(Duration.ofHours(1));
@@ -69,7 +69,7 @@ class DroppedCallsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void write_whoseAnswerIsNotRead_endsAsInternal(boolean onFastPath) throws IOException {
+    void write_whoseResponseIsNotRead_endsAsInternal(boolean onFastPath) throws IOException {
         try (TestPort port = portWithALargeValue();
                 RawHttp2 client = clientThatReadsLittle(port)) {
             if (onFastPath) {
@@ -78,15 +78,15 @@ class DroppedCallsTest {
                 sendThroughGrpc(client, KVGrpc.getPutMethod(), RawHttp2.framed(PUT));
             }
 
-            RawHttp2.Answer answer = afterTheTimeForReading(port, client);
+            RawHttp2.Response response = afterTheTimeForReading(port, client);
 
-            assertThat(answer.fields).containsEntry("grpc-status", "13");
-            assertThat(answer.fields.get("grpc-message")).endsWith("the call may have taken effect");
+            assertThat(response.fields).containsEntry("grpc-status", "13");
+            assertThat(response.fields.get("grpc-message")).endsWith("the call may have taken effect");
         }
     }
 
     @Test
-    void range_whoseAnswerIsNotRead_endsSoThatItIsRepeated() throws IOException {
+    void range_whoseResponseIsNotRead_endsSoThatItIsRepeated() throws IOException {
         try (TestPort port = portWithALargeValue();
                 RawHttp2 client = clientThatReadsLittle(port)) {
             client.call(
@@ -187,7 +187,7 @@ class DroppedCallsTest {
 
     @Test
     @Tag("full")
-    void jsonCall_whenThePortCloses_getsItsAnswer_whileAnIdleConnectionEnds() throws Exception {
+    void jsonCall_whenThePortCloses_getsItsResponse_whileAnIdleConnectionEnds() throws Exception {
         try (TestPort port = new TestPort();
                 Socket busy = port.connect();
                 Socket idle = port.connect()) {

@@ -57,7 +57,7 @@ final class FuzzedPort extends AppenderBase<ILoggingEvent> {
                 || cause instanceof IllegalReferenceCountException;
     }
 
-    /** Sends the opening, reads the answer up to a text, and sends the input. */
+    /** Sends the opening, reads the response up to a text, and sends the input. */
     static Socket send(TestPort port, String opening, String awaited, byte[] input) throws IOException {
         Socket socket = port.connect();
         socket.setSoTimeout(TIMEOUT_MILLIS);

@@ -122,7 +122,7 @@ class OriginsTest {
         }
     }
 
-    private static RawHttp2.Answer grpcPut(TestPort port, String origin) throws IOException {
+    private static RawHttp2.Response grpcPut(TestPort port, String origin) throws IOException {
         try (RawHttp2 client = new RawHttp2(port, new Http2Settings())) {
             return client.headers(1, RawHttp2.headersOf(KVGrpc.getPutMethod()).set("origin", origin))
                     .data(1, RawHttp2.framed(putRequest("k")), true)

@@ -57,22 +57,22 @@ class OverloadTest {
         port.close();
     }
 
-    private void start(int maxCallsPerConnection, int maxOpenCalls, long maxAnswerBytes) throws IOException {
-        start(maxCallsPerConnection, maxOpenCalls, maxAnswerBytes, Duration.ofSeconds(7));
+    private void start(int maxCallsPerConnection, int maxOpenCalls, long maxResponseBytes) throws IOException {
+        start(maxCallsPerConnection, maxOpenCalls, maxResponseBytes, Duration.ofSeconds(7));
     }
 
-    private void start(int maxCallsPerConnection, int maxOpenCalls, long maxAnswerBytes, Duration requestTimeout)
+    private void start(int maxCallsPerConnection, int maxOpenCalls, long maxResponseBytes, Duration requestTimeout)
             throws IOException {
-        RpcLimits limits = limits(maxCallsPerConnection, maxOpenCalls, maxAnswerBytes, requestTimeout);
+        RpcLimits limits = limits(maxCallsPerConnection, maxOpenCalls, maxResponseBytes, requestTimeout);
         port = new TestPort(limits, HttpLimits.of(limits));
     }
 
     private static RpcLimits limits(
-            int maxCallsPerConnection, int maxOpenCalls, long maxAnswerBytes, Duration requestTimeout) {
+            int maxCallsPerConnection, int maxOpenCalls, long maxResponseBytes, Duration requestTimeout) {
         return new RpcLimits(
                 new RpcLimits.Requests(8 << 20, 128, requestTimeout),
                 new RpcLimits.Reads(2, 100, Duration.ofSeconds(1)),
-                new RpcLimits.Calls(maxCallsPerConnection, maxOpenCalls, maxAnswerBytes),
+                new RpcLimits.Calls(maxCallsPerConnection, maxOpenCalls, maxResponseBytes),
                 new RpcLimits.Streams(100, Duration.ofSeconds(3), Duration.ofMinutes(5)));
     }
 
@@ -149,7 +149,7 @@ class OverloadTest {
         await().ignoreExceptions().until(() -> kv().range(GET).hasHeader());
     }
 
-    /** The client asks for a large answer and then takes nothing of it. */
+    /** The client asks for a large response and then takes nothing of it. */
     private ClientCall<RangeRequest, RangeResponse> slowRead() {
         ClientCall<RangeRequest, RangeResponse> call =
                 port.channel().newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
@@ -160,7 +160,7 @@ class OverloadTest {
     }
 
     @Test
-    void answer_notTakenByItsClientInTime_isGivenUpAndOthersReadAgain(@TempDir Path temp) throws Exception {
+    void response_notTakenByItsClientInTime_isGivenUpAndOthersReadAgain(@TempDir Path temp) throws Exception {
         FakeNode node = new FakeNode();
         Duration timeout = Duration.ofMillis(500);
         node.spooler = new LargeResponseSpooler(
@@ -184,7 +184,7 @@ class OverloadTest {
     }
 
     @Test
-    void httpAnswers_notTakenByTheirClient_areNotPiledUp() throws Exception {
+    void httpResponses_notTakenByTheirClient_areNotPiledUp() throws Exception {
         start(100, 100, 256 << 20);
         kv().put(PUT.toBuilder()
                 .setValue(ByteString.copyFrom(new byte[1 << 20]))

@@ -13,7 +13,7 @@ import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.http.HttpLimits;
-import io.lockstep.node.rpc.port.RawHttp2.Answer;
+import io.lockstep.node.rpc.port.RawHttp2.Response;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -150,9 +150,9 @@ class PagesOverHttp2Test {
             }
             client.await(Http2FrameTypes.DATA);
 
-            Answer answer = client.allow(0, 1 << 24).allow(1, 1 << 24).answer(1);
+            Response response = client.allow(0, 1 << 24).allow(1, 1 << 24).answer(1);
 
-            assertThat(answer.data.toStringUtf8().lines()).hasSize(objects);
+            assertThat(response.data.toStringUtf8().lines()).hasSize(objects);
             await().atMost(TIMEOUT).until(() -> port.metric("lockstep_http_held_bytes") == 0);
         }
     }

@@ -33,19 +33,19 @@ final class RawHttp2 implements AutoCloseable {
     private final DataInputStream in;
     private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
     private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder();
-    private final Map<Integer, Answer> answers = new HashMap<>();
+    private final Map<Integer, Response> responses = new HashMap<>();
 
     record Frame(int type, int stream, ByteString payload) {}
 
     /** What has arrived on one stream. */
-    static final class Answer {
+    static final class Response {
         /** Headers and trailers. */
         final Map<String, String> fields = new HashMap<>();
 
         ByteString data = ByteString.EMPTY;
         boolean ended;
 
-        /** gRPC names the compressions that it accepts in each answer; a direct answer does not. */
+        /** gRPC names the compressions that it accepts in each response; a direct response does not. */
         boolean isDirect() {
             return !fields.containsKey("grpc-accept-encoding");
         }
@@ -135,7 +135,7 @@ final class RawHttp2 implements AutoCloseable {
     }
 
     /** Reads until the stream has ended. */
-    Answer answer(int stream) throws IOException {
+    Response answer(int stream) throws IOException {
         flush();
         while (!soFar(stream).ended) {
             Frame frame = read();
@@ -147,8 +147,8 @@ final class RawHttp2 implements AutoCloseable {
         return soFar(stream);
     }
 
-    Answer soFar(int stream) {
-        return answers.computeIfAbsent(stream, id -> new Answer());
+    Response soFar(int stream) {
+        return responses.computeIfAbsent(stream, id -> new Response());
     }
 
     /** Reads until a frame of this type arrives. */
@@ -169,18 +169,19 @@ final class RawHttp2 implements AutoCloseable {
         int stream = in.readInt();
         byte[] payload = in.readNBytes(lengthAndType >>> Byte.SIZE);
         Frame frame = new Frame(lengthAndType & 0xff, stream, ByteString.copyFrom(payload));
-        Answer answer = soFar(stream);
+        Response response = soFar(stream);
         if (frame.type == Http2FrameTypes.HEADERS) {
             decode(stream, payload)
-                    .forEach(field -> answer.fields.put(
+                    .forEach(field -> response.fields.put(
                             field.getKey().toString(), field.getValue().toString()));
-            answer.ended = last;
+            response.ended = last;
         } else if (frame.type == Http2FrameTypes.DATA) {
-            answer.data = answer.data.concat(frame.payload);
-            answer.ended = last;
-        } else if (frame.type == Http2FrameTypes.RST_STREAM && !answer.ended) {
-            answer.fields.put("reset", Integer.toString(ByteBuffer.wrap(payload).getInt()));
-            answer.ended = true;
+            response.data = response.data.concat(frame.payload);
+            response.ended = last;
+        } else if (frame.type == Http2FrameTypes.RST_STREAM && !response.ended) {
+            response.fields.put(
+                    "reset", Integer.toString(ByteBuffer.wrap(payload).getInt()));
+            response.ended = true;
         }
         return frame;
     }

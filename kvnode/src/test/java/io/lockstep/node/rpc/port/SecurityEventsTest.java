@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
+import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -13,7 +14,9 @@ import io.lockstep.api.AuthGrpc;
 import io.lockstep.api.AuthStatusRequest;
 import io.lockstep.api.AuthUserGrantRoleRequest;
 import io.lockstep.api.AuthenticateRequest;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.WatchCancelRequest;
 import io.lockstep.api.WatchCreateRequest;
@@ -67,6 +70,7 @@ final class SecurityEventsTest {
     private TestPort port;
 
     private Channel root;
+    private Channel ann;
 
     @BeforeEach
     void start(@TempDir Path dir) throws IOException {
@@ -76,10 +80,14 @@ final class SecurityEventsTest {
         JwtTokens tokens = new JwtTokens(keys, Duration.ofHours(1), System::currentTimeMillis, 1);
         node.authentication = new AuthenticationMethods(tokens, node.authentication.passwords(), false);
         port = new TestPort(node, TestPort.LIMITS, HttpLimits.of(TestPort.LIMITS), Optional.empty());
+        root = withToken(tokens.issue("root", node.permissions));
+        ann = withToken(tokens.issue("ann", node.permissions));
+    }
+
+    private Channel withToken(String token) {
         Metadata metadata = new Metadata();
-        metadata.put(
-                Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), tokens.issue("root", node.permissions));
-        root = ClientInterceptors.intercept(port.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata));
+        metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+        return ClientInterceptors.intercept(port.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata));
     }
 
     private void logIn(String name, String password) {
@@ -121,6 +129,31 @@ final class SecurityEventsTest {
     }
 
     @Test
+    void probeForALeader_isDeniedButNotLogged_unlikeAnotherCount() {
+        RangeRequest probe = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("\0"))
+                .setCountOnly(true)
+                .build();
+        assertThatThrownBy(() -> KVGrpc.newBlockingStub(port.channel()).range(probe))
+                .hasMessageContaining("user name is empty");
+        for (RangeRequest count : List.of(
+                probe,
+                probe.toBuilder().setKey(ByteString.copyFromUtf8("secret")).build())) {
+            assertThatThrownBy(() -> KVGrpc.newBlockingStub(ann).range(count))
+                    .hasMessageContaining("permission denied");
+        }
+        String denied = "denied call by user ann from 127.0.0.1: etcdserverpb.KV/Range: etcdserver: permission denied";
+        awaitLines(denied);
+        port.port.onTick(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+
+        assertThat(log.events("denied call")).isOne();
+
+        assertThatThrownBy(() -> KVGrpc.newBlockingStub(withToken("guess")).range(probe))
+                .hasMessageContaining("invalid auth token");
+        await().untilAsserted(() -> assertThat(log.all()).anyMatch(line -> line.contains("invalid auth token")));
+    }
+
+    @Test
     void count_afterAMinute_isLoggedWithoutAnotherCall() throws Exception {
         for (int i = 0; i < 3; i++) {
             port.post("/v3/auth/disable", "{}");
@@ -154,9 +187,9 @@ final class SecurityEventsTest {
     @Test
     void change_whoseCallerLeaves_isLoggedBeforeAndAsUnknown() {
         node.silent = true;
-        Future<?> answer = AuthGrpc.newFutureStub(root).userGrantRole(GRANT);
+        Future<?> response = AuthGrpc.newFutureStub(root).userGrantRole(GRANT);
         awaitLines("change requested" + ROOTS_GRANT);
-        answer.cancel(true);
+        response.cancel(true);
 
         awaitLines(
                 "change requested" + ROOTS_GRANT,
@@ -214,7 +247,7 @@ final class SecurityEventsTest {
         catchUp.run();
 
         assertThat(List.of(stream.read(), stream.read()))
-                .map(answer -> answer.getWatchId() + (answer.getCanceled() ? " cancelled" : " created"))
+                .map(response -> response.getWatchId() + (response.getCanceled() ? " cancelled" : " created"))
                 .containsExactly("5 created", "5 cancelled");
         assertThat(log.all()).isEmpty();
     }

@@ -90,7 +90,7 @@ class SniffingTest {
     }
 
     @Test
-    void garbage_isClosedWithoutAnAnswer() throws IOException {
+    void garbage_isClosedWithoutAResponse() throws IOException {
         for (String garbage : new String[] {"\26\3\1\0\0", "\0\0\0\0", "get / http", "{}"}) {
             try (Socket socket = port.connect()) {
                 write(socket, garbage);

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A modest client next to clients that read none of their answers. */
+/** A modest client next to clients that read none of their responses. */
 @Tag("full")
 class StalledReaderTest {
     private static final int KEYS = 20;
@@ -99,7 +99,7 @@ class StalledReaderTest {
 
     private void requireModestClientServed(double stalledShare) throws Exception {
         await().atMost(Duration.ofSeconds(60)).until(() -> port.metric(HELD) > MEMORY_BYTES * stalledShare);
-        for (int look = 0; look < 5; look++) {
+        for (int check = 0; check < 5; check++) {
             TimeUnit.MILLISECONDS.sleep(50);
             assertThat(port.metric(HELD)).isLessThanOrEqualTo(MEMORY_BYTES);
         }
@@ -132,7 +132,7 @@ class StalledReaderTest {
     }
 
     @Test
-    void manyClients_thatHoldAllMemory_loseTheirAnswers() throws Exception {
+    void manyClients_thatHoldAllMemory_loseTheirResponses() throws Exception {
         for (int i = 0; i < MEMORY_BYTES / (KEYS * VALUE_BYTES); i++) {
             stall(1, KVGrpc.getRangeMethod(), LIST);
         }

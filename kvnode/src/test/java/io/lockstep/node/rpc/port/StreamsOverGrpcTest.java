@@ -59,12 +59,12 @@ class StreamsOverGrpcTest {
         for (long id = 1; id <= 6; id++) {
             client.send(id(id + 100));
         }
-        Awaitility.await().until(() -> client.answers.size() == 6);
+        Awaitility.await().until(() -> client.responses.size() == 6);
         client.call.halfClose();
 
         Awaitility.await().until(() -> client.status != null);
         assertThat(client.status.getCode()).isEqualTo(Status.Code.OK);
-        assertThat(client.answers)
+        assertThat(client.responses)
                 .extracting(LeaseKeepAliveResponse::getID)
                 .containsExactly(101L, 102L, 103L, 104L, 105L, 106L);
         Awaitility.await().until(() -> echo.ended.get() == 1);
@@ -77,7 +77,7 @@ class StreamsOverGrpcTest {
         client.request(100);
         client.send(id(1));
         client.call.halfClose();
-        Awaitility.await().until(() -> client.answers.size() == 1);
+        Awaitility.await().until(() -> client.responses.size() == 1);
 
         assertThat(client.status).isNull();
         assertThat(echo.ended).hasValue(0);
@@ -93,31 +93,31 @@ class StreamsOverGrpcTest {
         for (long id = 1; id <= 10; id++) {
             client.send(id(id + 100));
         }
-        Awaitility.await().until(() -> client.answers.size() == EchoStream.MAX_OPEN_REQUESTS);
+        Awaitility.await().until(() -> client.responses.size() == EchoStream.MAX_OPEN_REQUESTS);
         assertThat(echo.requests).hasValue(EchoStream.MAX_OPEN_REQUESTS);
 
         echo.inHand.remove().complete(null);
 
-        Awaitility.await().until(() -> client.answers.size() == EchoStream.MAX_OPEN_REQUESTS + 1);
+        Awaitility.await().until(() -> client.responses.size() == EchoStream.MAX_OPEN_REQUESTS + 1);
         assertThat(echo.requests).hasValue(EchoStream.MAX_OPEN_REQUESTS + 1);
     }
 
     @Test
-    void answers_notTaken_stopTheSenderAndTheTakingOfRequests() throws IOException {
+    void responses_notTaken_stopTheSenderAndTheTakingOfRequests() throws IOException {
         echo.answerSnapshotsWith(1000);
         Client<SnapshotRequest, SnapshotResponse> client =
                 open(start(), MaintenanceGrpc.getSnapshotMethod(), new Metadata());
         client.send(SnapshotRequest.getDefaultInstance());
         client.call.halfClose();
         client.request(1);
-        Awaitility.await().until(() -> client.answers.size() == 1);
+        Awaitility.await().until(() -> client.responses.size() == 1);
 
         // 32 MB in all: flow control and the outbound bound together hold most of it back.
         Awaitility.await().during(Duration.ofMillis(300)).until(() -> echo.sent.get() < 500);
         client.request(2000);
 
         Awaitility.await().until(() -> client.status != null);
-        assertThat(client.answers).hasSize(1000);
+        assertThat(client.responses).hasSize(1000);
         assertThat(client.status.getCode()).isEqualTo(Status.Code.OK);
     }
 
@@ -132,7 +132,7 @@ class StreamsOverGrpcTest {
         Awaitility.await().until(() -> client.status != null);
         assertThat(client.status.getCode()).isEqualTo(Status.Code.NOT_FOUND);
         assertThat(client.status.getDescription()).isEqualTo("etcdserver: requested lease not found");
-        assertThat(client.answers).hasSize(1);
+        assertThat(client.responses).hasSize(1);
         Awaitility.await().until(() -> echo.ended.get() == 1);
     }
 
@@ -141,7 +141,7 @@ class StreamsOverGrpcTest {
         Client<LeaseKeepAliveRequest, LeaseKeepAliveResponse> client = keepAlive(start(), false);
         client.request(100);
         client.send(id(1));
-        Awaitility.await().until(() -> client.answers.size() == 1);
+        Awaitility.await().until(() -> client.responses.size() == 1);
 
         client.call.cancel("gone", null);
 
@@ -154,7 +154,7 @@ class StreamsOverGrpcTest {
         Client<LeaseKeepAliveRequest, LeaseKeepAliveResponse> client = keepAlive(started, false);
         client.request(100);
         client.send(id(1));
-        Awaitility.await().until(() -> client.answers.size() == 1);
+        Awaitility.await().until(() -> client.responses.size() == 1);
 
         started.port.close();
 
@@ -173,7 +173,7 @@ class StreamsOverGrpcTest {
         other.request(100);
         asking.send(id(1));
         other.send(id(2));
-        Awaitility.await().until(() -> asking.answers.size() == 1 && other.answers.size() == 1);
+        Awaitility.await().until(() -> asking.responses.size() == 1 && other.responses.size() == 1);
 
         started.node.leader = 0;
 
@@ -196,7 +196,7 @@ class StreamsOverGrpcTest {
         var early = keepAlive(started, true);
         early.request(2);
         early.send(id(1));
-        Awaitility.await().until(() -> early.answers.size() == 1);
+        Awaitility.await().until(() -> early.responses.size() == 1);
 
         started.node.hearsLeaderWhileStalled = true;
         started.node.leader = 0;
@@ -207,7 +207,7 @@ class StreamsOverGrpcTest {
         late.request(1);
         late.send(id(2));
         early.send(id(1));
-        Awaitility.await().until(() -> early.answers.size() == 2 && late.answers.size() == 1);
+        Awaitility.await().until(() -> early.responses.size() == 2 && late.responses.size() == 1);
     }
 
     @Test
@@ -225,7 +225,7 @@ class StreamsOverGrpcTest {
         Awaitility.await().until(() -> refused.status != null && served.status != null);
         assertThat(refused.status.getDescription()).isEqualTo("etcdserver: rpc not supported for learner");
         assertThat(served.status.getCode()).isEqualTo(Status.Code.OK);
-        assertThat(served.answers).hasSize(3);
+        assertThat(served.responses).hasSize(3);
     }
 
     @Test
@@ -234,7 +234,7 @@ class StreamsOverGrpcTest {
         Client<LeaseKeepAliveRequest, LeaseKeepAliveResponse> first = keepAlive(started, false);
         first.request(10);
         first.send(id(1));
-        Awaitility.await().until(() -> first.answers.size() == 1);
+        Awaitility.await().until(() -> first.responses.size() == 1);
 
         Client<LeaseKeepAliveRequest, LeaseKeepAliveResponse> second = keepAlive(started, false);
         second.request(10);
@@ -246,7 +246,7 @@ class StreamsOverGrpcTest {
         Client<LeaseKeepAliveRequest, LeaseKeepAliveResponse> third = keepAlive(started, false);
         third.request(10);
         third.send(id(3));
-        Awaitility.await().until(() -> third.answers.size() == 1);
+        Awaitility.await().until(() -> third.responses.size() == 1);
     }
 
     @Test
@@ -259,7 +259,7 @@ class StreamsOverGrpcTest {
         silent.get(1).call.halfClose();
         asking.request(10);
         asking.send(id(1));
-        Awaitility.await().until(() -> asking.answers.size() == 1);
+        Awaitility.await().until(() -> asking.responses.size() == 1);
 
         started.skip(Duration.ofSeconds(61));
 
@@ -276,7 +276,7 @@ class StreamsOverGrpcTest {
                 List.of(keepAlive(started, false), keepAlive(started, false));
         served.forEach(client -> client.request(10));
         served.forEach(client -> client.send(id(1)));
-        Awaitility.await().until(() -> served.stream().allMatch(client -> client.answers.size() == 1));
+        Awaitility.await().until(() -> served.stream().allMatch(client -> client.responses.size() == 1));
 
         Client<LeaseKeepAliveRequest, LeaseKeepAliveResponse> waiting = keepAlive(started, false);
         waiting.request(10);
@@ -289,14 +289,14 @@ class StreamsOverGrpcTest {
             other.call.start(other, new Metadata());
             other.request(10);
             other.send(id(4));
-            Awaitility.await().until(() -> other.answers.size() == 1);
-            assertThat(waiting.answers).isEmpty();
+            Awaitility.await().until(() -> other.responses.size() == 1);
+            assertThat(waiting.responses).isEmpty();
             assertThat(waiting.status).isNull();
         } finally {
             elsewhere.shutdownNow();
         }
         served.get(0).call.halfClose();
-        Awaitility.await().until(() -> waiting.answers.size() == 1);
+        Awaitility.await().until(() -> waiting.responses.size() == 1);
     }
 
     private static RpcLimits withStreams(int maxOpenStreams) {
@@ -325,7 +325,7 @@ class StreamsOverGrpcTest {
 
     private static final class Client<Q, R> extends ClientCall.Listener<R> {
         final ClientCall<Q, R> call;
-        final List<R> answers = new CopyOnWriteArrayList<>();
+        final List<R> responses = new CopyOnWriteArrayList<>();
         volatile @Nullable Status status;
 
         Client(ClientCall<Q, R> call) {
@@ -341,8 +341,8 @@ class StreamsOverGrpcTest {
         }
 
         @Override
-        public void onMessage(R answer) {
-            answers.add(answer);
+        public void onMessage(R response) {
+            responses.add(response);
         }
 
         @Override

@@ -150,11 +150,11 @@ class TlsTest {
         try (TestPort port = start(Optional.empty());
                 Socket socket = port.connect()) {
             socket.getOutputStream().write(hello(minor));
-            byte[] answer = socket.getInputStream().readNBytes(7);
+            byte[] response = socket.getInputStream().readNBytes(7);
 
-            assertThat((int) answer[0]).isEqualTo(minor == 3 ? HANDSHAKE : ALERT);
+            assertThat((int) response[0]).isEqualTo(minor == 3 ? HANDSHAKE : ALERT);
             if (minor < 3) {
-                assertThat((int) answer[6]).isEqualTo(PROTOCOL_VERSION);
+                assertThat((int) response[6]).isEqualTo(PROTOCOL_VERSION);
             }
         }
     }
@@ -357,7 +357,7 @@ class TlsTest {
         }
     }
 
-    /** The answer is read, since the ticket of TLS 1.3 follows the handshake. */
+    /** The response is read, since the ticket of TLS 1.3 follows the handshake. */
     private static long sessionStartMillis(TestClient client, TestPort port, String version) throws Exception {
         try (SSLSocket socket = client.connect(port.address(), version)) {
             SniffingTest.write(socket, "GET /version HTTP/1.1\r\nHost: x\r\n\r\n");

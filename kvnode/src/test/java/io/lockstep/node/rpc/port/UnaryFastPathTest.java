@@ -20,7 +20,7 @@ import io.lockstep.node.rpc.JsonPaths;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.port.RawHttp2.Answer;
+import io.lockstep.node.rpc.port.RawHttp2.Response;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
@@ -113,7 +113,7 @@ class UnaryFastPathTest {
     }
 
     /** A request in two frames is always one for gRPC. */
-    private static Answer throughGrpc(RawHttp2 client, int stream, Http2Headers headers, byte[] body)
+    private static Response throughGrpc(RawHttp2 client, int stream, Http2Headers headers, byte[] body)
             throws IOException {
         return client.headers(stream, headers)
                 .data(stream, body, false)
@@ -121,13 +121,13 @@ class UnaryFastPathTest {
                 .answer(stream);
     }
 
-    /** 16,373 bytes of value make the largest answer that fits into one frame. */
+    /** 16,373 bytes of value make the largest response that fits into one frame. */
     @ParameterizedTest
     @ValueSource(strings = {"0", "1", "600", "16373", "16374", "30001", "fail"})
-    void answer_direct_isTheOneThatGrpcGives(String key) throws Exception {
+    void response_direct_isTheOneThatGrpcGives(String key) throws Exception {
         try (RawHttp2 client = connect()) {
-            Answer direct = client.call(1, PUT, put(key)).answer(1);
-            Answer usual = throughGrpc(client, 3, RawHttp2.headersOf(PUT), RawHttp2.framed(put(key)));
+            Response direct = client.call(1, PUT, put(key)).answer(1);
+            Response usual = throughGrpc(client, 3, RawHttp2.headersOf(PUT), RawHttp2.framed(put(key)));
 
             assertThat(direct.data).isEqualTo(usual.data);
             assertThat(direct.fields).containsEntry("grpc-status", key.equals("fail") ? "14" : "0");
@@ -138,7 +138,7 @@ class UnaryFastPathTest {
     }
 
     @Test
-    void calls_whoseFramesAreMixed_getTheirOwnAnswers() throws Exception {
+    void calls_whoseFramesAreMixed_getTheirOwnResponses() throws Exception {
         try (RawHttp2 client = connect()) {
             for (int stream : List.of(1, 3, 5, 7)) {
                 client.headers(stream, RawHttp2.headersOf(PUT));
@@ -153,13 +153,13 @@ class UnaryFastPathTest {
             }
             await("the call without a request counts").until(() -> port.metric("lockstep_open_calls") > 0);
 
-            Answer late = client.data(3, RawHttp2.framed(put(3)), true).answer(3);
+            Response late = client.data(3, RawHttp2.framed(put(3)), true).answer(3);
             assertThat(late.message()).isEqualTo(response(3).toByteString());
             assertThat(late.isDirect()).isFalse();
         }
     }
 
-    /** The answer to the ping proves that the headers were read alone. A slow machine may need several attempts. */
+    /** The response to the ping proves that the headers were read alone. A slow machine may need several attempts. */
     @Test
     @Tag("full")
     void request_thatArrivesAfterItsHeaders_isStillDirect() {
@@ -171,10 +171,10 @@ class UnaryFastPathTest {
                 for (int stream = 1; stream == 1 || System.nanoTime() < endNanos; stream += 2) {
                     client.headers(stream + 2, RawHttp2.headersOf(PUT)); // so that some call is always held
 
-                    Answer answer =
+                    Response response =
                             client.data(stream, RawHttp2.framed(put(2)), true).answer(stream);
 
-                    assertThat(answer.isDirect()).isTrue();
+                    assertThat(response.isDirect()).isTrue();
                 }
             }
         });
@@ -182,7 +182,7 @@ class UnaryFastPathTest {
 
     @Test
     @Tag("full")
-    void crowdOfCalls_aheadOfAPingsAnswer_isRefused_andThenDisconnected() throws Exception {
+    void crowdOfCalls_aheadOfAPingsResponse_isRefused_andThenDisconnected() throws Exception {
         Http2Headers headers = RawHttp2.headersOf(PUT).set("grpc-timeout", "1S");
         String tooMany = Integer.toString(
                 ErrorMapping.of(KvError.TOO_MANY_REQUESTS).getCode().value());
@@ -229,16 +229,16 @@ class UnaryFastPathTest {
         Http2Headers headers = RawHttp2.headersOf(PUT).set(name, value);
         try (RawHttp2 client = connect();
                 RawHttp2 other = connect()) {
-            Answer answer = client.headers(1, headers).data(1, body, true).answer(1);
+            Response response = client.headers(1, headers).data(1, body, true).answer(1);
 
-            assertThat(answer.fields).doesNotContainEntry("grpc-status", "0");
-            assertThat(answer.fields).isEqualTo(throughGrpc(other, 1, headers, body).fields);
+            assertThat(response.fields).doesNotContainEntry("grpc-status", "0");
+            assertThat(response.fields).isEqualTo(throughGrpc(other, 1, headers, body).fields);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"7, 0", "1000, 4096"})
-    void answer_largerThanTheWindow_isSentAsTheWindowAllows(int window, int headerTableBytes) throws Exception {
+    void response_largerThanTheWindow_isSentAsTheWindowAllows(int window, int headerTableBytes) throws Exception {
         Http2Settings settings = new Http2Settings().initialWindowSize(window).headerTableSize(headerTableBytes);
         try (RawHttp2 client = new RawHttp2(port, settings)) {
             client.call(1, PUT, put(2_000)).await(Http2FrameTypes.DATA);
@@ -246,9 +246,9 @@ class UnaryFastPathTest {
             assertThat(client.soFar(1).data.size()).isEqualTo(window + 3);
             assertThat(client.soFar(1).ended).isFalse();
 
-            Answer answer = client.allow(1, 2_000).allow(1, 100).answer(1);
-            assertThat(answer.message()).isEqualTo(response(2_000).toByteString());
-            assertThat(answer.fields).containsEntry("grpc-status", "0");
+            Response response = client.allow(1, 2_000).allow(1, 100).answer(1);
+            assertThat(response.message()).isEqualTo(response(2_000).toByteString());
+            assertThat(response.fields).containsEntry("grpc-status", "0");
         }
     }
 
@@ -302,7 +302,7 @@ class UnaryFastPathTest {
     }
 
     @Test
-    void answer_resetWhileItWaitsForTheWindow_leavesTheConnectionUsable() throws Exception {
+    void response_resetWhileItWaitsForTheWindow_leavesTheConnectionUsable() throws Exception {
         try (RawHttp2 client = new RawHttp2(port, new Http2Settings().initialWindowSize(100))) {
             client.call(1, PUT, put(1_000)).await(Http2FrameTypes.DATA);
 

@@ -74,7 +74,7 @@ class UnreadStreamTest {
         await().until(() -> client.status != null);
         assertThat(client.status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(client.status.getDescription()).isEqualTo(TEXT);
-        assertThat(client.answers).hasValueLessThan(1_000);
+        assertThat(client.responses).hasValueLessThan(1_000);
     }
 
     @Test
@@ -90,7 +90,7 @@ class UnreadStreamTest {
         await().until(() -> client.status != null);
 
         assertThat(client.status.getCode()).isEqualTo(Status.Code.OK);
-        assertThat(client.answers).hasValue(100);
+        assertThat(client.responses).hasValue(100);
         await().until(() -> pieces.closed.get() == 1);
     }
 
@@ -109,7 +109,7 @@ class UnreadStreamTest {
         }
 
         await().until(() -> node.watches.stats().watchers() == 1);
-        await().until(() -> other.answers.get() > 1);
+        await().until(() -> other.responses.get() > 1);
         assertThat(other.status).isNull();
         idle.call.request(1_000);
         await().until(() -> idle.status != null);
@@ -136,7 +136,7 @@ class UnreadStreamTest {
 
     private static final class Reader<Q, R> extends ClientCall.Listener<R> {
         final ClientCall<Q, R> call;
-        final AtomicInteger answers = new AtomicInteger();
+        final AtomicInteger responses = new AtomicInteger();
         volatile @Nullable Status status;
 
         Reader(ClientCall<Q, R> call) {
@@ -144,8 +144,8 @@ class UnreadStreamTest {
         }
 
         @Override
-        public void onMessage(R answer) {
-            answers.incrementAndGet();
+        public void onMessage(R response) {
+            responses.incrementAndGet();
         }
 
         @Override

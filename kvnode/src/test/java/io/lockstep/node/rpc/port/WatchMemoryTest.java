@@ -184,11 +184,11 @@ class WatchMemoryTest {
     @Test
     void largeEvent_asJson_isOneChunk() throws Exception {
         try (Socket socket = port.connect()) {
-            Stream<String> answer = watchAsJson(socket);
+            Stream<String> response = watchAsJson(socket);
             awaitStats(stats -> stats.watchers() == 1);
             port.node.putWatched(KEY, LARGE);
 
-            List<String> lines = answer.dropWhile(line -> !line.contains("created"))
+            List<String> lines = response.dropWhile(line -> !line.contains("created"))
                     .skip(2)
                     .limit(3)
                     .toList();

@@ -30,7 +30,7 @@ class OffHeapResponseTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 100})
-    void answer_afterADiscardedOne_isWholeAndHoldsOnlyItsSize(int count, @TempDir Path temp) throws IOException {
+    void response_afterADiscardedOne_isWholeAndHoldsOnlyItsSize(int count, @TempDir Path temp) throws IOException {
         try (StoredKeys keys = new StoredKeys(temp, count, 4_000);
                 ReadView view = keys.view()) {
             view.rangeInto(ALL, response.open(), 1);

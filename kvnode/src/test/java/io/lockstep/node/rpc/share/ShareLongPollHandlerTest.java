@@ -137,14 +137,14 @@ class ShareLongPollHandlerTest {
 
     @Test
     void pull_waiting_isWokenByAWriteBelowItsPrefixOnly() {
-        CompletableFuture<PullResponse> answer = waitingPull();
+        CompletableFuture<PullResponse> response = waitingPull();
         put("stock/1");
-        assertThat(answer).isNotDone();
+        assertThat(response).isNotDone();
 
         put("carts/ada");
 
-        assertThat(answer).isCompleted();
-        assertThat(answer.join().getPage().getRowsList())
+        assertThat(response).isCompleted();
+        assertThat(response.join().getPage().getRowsList())
                 .extracting(Row::getKey)
                 .containsExactly(copyFromUtf8("carts/ada"));
         assertThat(node.gates).as("one barrier for each of the two pulls").hasValue(2);
@@ -152,21 +152,21 @@ class ShareLongPollHandlerTest {
 
     @Test
     void pull_waitingWhileTheLinkIsCut_isRefused() {
-        CompletableFuture<PullResponse> answer = waitingPull();
+        CompletableFuture<PullResponse> response = waitingPull();
 
         change(ChangeShareRequest.newBuilder().setLinks(SetLinks.newBuilder().setCut(true)));
 
-        assertThatThrownBy(() -> answer.getNow(null)).hasMessageContaining(KvError.SHARE_REFUSED.text());
+        assertThatThrownBy(() -> response.getNow(null)).hasMessageContaining(KvError.SHARE_REFUSED.text());
     }
 
     @Test
     void pull_cancelled_stopsWaiting() {
-        CompletableFuture<PullResponse> answer = waitingPull();
+        CompletableFuture<PullResponse> response = waitingPull();
         assertThat(node.shareWaiters.waiting(SharedPrefixWaiters.Kind.PULL)).isEqualTo(1);
 
         waiting.cancel();
 
-        assertThat(answer).isCompletedExceptionally();
+        assertThat(response).isCompletedExceptionally();
         assertThat(node.shareWaiters.waiting(SharedPrefixWaiters.Kind.PULL)).isZero();
     }
 
@@ -177,14 +177,14 @@ class ShareLongPollHandlerTest {
         next.setCursor(call(SharesGrpc.getNextConflictsMethod(), next.build(), newCall())
                 .join()
                 .getCursor());
-        CompletableFuture<NextConflictsResponse> answer = call(
+        CompletableFuture<NextConflictsResponse> response = call(
                 SharesGrpc.getNextConflictsMethod(), next.setWaitMillis(3_000).build(), waiting);
 
         conflict("carts/ada");
-        assertThat(answer).as("the put has woken it before the merge").isNotDone();
+        assertThat(response).as("the put has woken it before the merge").isNotDone();
         node.shareWaiters.onTick(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(50));
 
-        assertThat(answer).isCompleted();
-        assertThat(answer.join().getConflicts(0).getKey()).isEqualTo(next.getKey());
+        assertThat(response).isCompleted();
+        assertThat(response.join().getConflicts(0).getKey()).isEqualTo(next.getKey());
     }
 }

@@ -145,7 +145,7 @@ class LeaseAgeSyncTest {
     }
 
     @Test
-    void answer_thatIsLost_isAskedForOnlyRarely() {
+    void response_thatIsLost_isAskedForOnlyRarely() {
         cluster.leadership = new RaftLeadership(2, 5, false);
         cluster.peers = (member, request) -> CompletableFuture.failedFuture(new KvException.Unknown(KvError.TIMEOUT));
 
@@ -155,14 +155,14 @@ class LeaseAgeSyncTest {
     }
 
     @Test
-    void answer_ofAStandby_hasNoAges() throws Exception {
+    void response_ofAStandby_hasNoAges() throws Exception {
         cluster.site = SiteRecord.newBuilder().setRole(SiteRecord.Role.FOLLOWS).build();
         assertThat(LeaseAges.parseFrom(sync.answer(nowNanos).join()).getAgesList())
                 .isEmpty();
     }
 
     @Test
-    void answer_withTooManyLeases_hasThoseThatAreDueFirst() throws Exception {
+    void response_withTooManyLeases_hasThoseThatAreDueFirst() throws Exception {
         for (int i = 1; i <= LeaseAgeSync.MAX_AGES; i++) {
             clock.begins(new Lease(-i, 10, 1, 0));
         }

@@ -46,7 +46,7 @@ class LeaseExpirerSimulationTest {
         for (int i = 0; i < 3_000; i++) {
             pass(20);
             confirm(true);
-            answer();
+            respond();
         }
         assertThat(leases).isEmpty();
         assertThat(deadlines.size()).isZero();
@@ -59,7 +59,7 @@ class LeaseExpirerSimulationTest {
             case 2 -> confirming.stream().findAny().ifPresent(lease -> renew(lease.id(), 0));
             case 3 -> end(random.nextInt(200));
             case 4, 5 -> confirm(random.nextInt(4) > 0);
-            case 6 -> answer();
+            case 6 -> respond();
             case 7 ->
                 leadership = random.nextInt(10) == 0
                         ? new RaftLeadership(1, leadership.term() + 1, random.nextInt(4) > 0)
@@ -120,7 +120,7 @@ class LeaseExpirerSimulationTest {
     }
 
     /** The commands are applied, unless the lease has changed since. */
-    private void answer() {
+    private void respond() {
         for (Lease lease : inFlight) {
             if (lease.equals(leases.get(lease.id()))) {
                 end(lease.id());

@@ -132,7 +132,7 @@ class RenewalForwarderTest {
     }
 
     @Test
-    void renewals_withoutAnswers_areBoundedAndEndAtTheirDeadline() {
+    void renewals_withoutResponses_areBoundedAndEndAtTheirDeadline() {
         var first = follower.renew();
         for (int i = 1; i < RenewalForwarder.MAX_OPEN; i++) {
             assertThat(follower.renew()).isNotDone();

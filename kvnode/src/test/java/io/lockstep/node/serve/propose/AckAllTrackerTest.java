@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AckAllTrackerTest {
     private static final Duration ELECTION = Duration.ofSeconds(1);
 
-    private record Asked(long member, long index, Duration timeout, CompletableFuture<Long> answer) {}
+    private record Asked(long member, long index, Duration timeout, CompletableFuture<Long> response) {}
 
     private final List<Asked> asked = new ArrayList<>();
     private final AckAllTracker ackTracker = new AckAllTracker(this::ask, ELECTION, TestAdmission.control());
@@ -24,7 +24,7 @@ class AckAllTrackerTest {
     private CompletableFuture<Long> ask(long member, long index, Duration wait) {
         Asked question = new Asked(member, index, wait, new CompletableFuture<>());
         asked.add(question);
-        return question.answer;
+        return question.response;
     }
 
     private CompletableFuture<List<Long>> await(long index, List<Long> members, long bytes, long deadlineNanos) {
@@ -37,7 +37,7 @@ class AckAllTrackerTest {
     }
 
     private void answer(int question, long index) {
-        asked.get(question).answer.complete(index);
+        asked.get(question).response.complete(index);
     }
 
     @Test
@@ -100,7 +100,7 @@ class AckAllTrackerTest {
     @Test
     void tick_memberSilentForTwoElectionTimeouts_isNamedAndTheOthersAwaited() {
         CompletableFuture<List<Long>> write = await(10, List.of(2L, 3L), 100, deadline);
-        asked.get(0).answer.completeExceptionally(new KvException.Failed(KvError.NO_LEADER));
+        asked.get(0).response.completeExceptionally(new KvException.Failed(KvError.NO_LEADER));
         ackTracker.onTick(in(Duration.ofMillis(1_900)));
         assertThat(write).isNotDone();
         answer(1, 10);
@@ -111,7 +111,7 @@ class AckAllTrackerTest {
     @Test
     void await_memberIsBackAfterSilence_isAwaitedAgain() {
         await(10, List.of(2L), 100, deadline);
-        asked.get(0).answer.completeExceptionally(new KvException.Failed(KvError.NO_LEADER));
+        asked.get(0).response.completeExceptionally(new KvException.Failed(KvError.NO_LEADER));
         ackTracker.onTick(in(Duration.ofMillis(2_100)));
         CompletableFuture<List<Long>> next = await(11, List.of(2L), 100, deadline);
         assertThat(asked.get(1).timeout())

@@ -39,8 +39,8 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
     volatile ClusterFeatureLevel cluster = new ClusterFeatureLevel(1, List.of());
     volatile int bootstrapLevel;
     volatile boolean inLongCommand;
-    private volatile CompletableFuture<ByteString> leaderAnswer;
-    /** The answers to the next queries. Later ones fail. */
+    private volatile CompletableFuture<ByteString> leaderResponse;
+    /** The responses to the next queries. Later ones fail. */
     final Queue<Function<ByteString, CompletableFuture<ByteString>>> queryAnswers = new ConcurrentLinkedQueue<>();
 
     private Proposer proposer;
@@ -107,9 +107,9 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return leaderAnswer == null
+        return leaderResponse == null
                 ? CompletableFuture.failedFuture(new KvException.Failed(KvError.NO_LEADER))
-                : leaderAnswer;
+                : leaderResponse;
     }
 
     @Override
@@ -156,10 +156,10 @@ final class FakeLog implements ReplicatedLog, FeatureLevelGate {
     }
 
     /** Another member leads, and answers every batch so. */
-    synchronized void follow(CompletableFuture<ByteString> answer) {
+    synchronized void follow(CompletableFuture<ByteString> response) {
         leading = false;
         known = true;
-        leaderAnswer = answer;
+        leaderResponse = response;
     }
 
     synchronized void hold() {

@@ -150,9 +150,9 @@ class NewerCommandTest {
     void forwarded_aMemberCannotExecuteIt_isRefusedByTheLeader() throws Exception {
         otherKnows(FLOOR);
         proposer.start(sender);
-        ByteString answer =
+        ByteString response =
                 proposer.onForwarded(2, forward(1, NEXT).toByteString()).get(60, TimeUnit.SECONDS);
-        assertThat(ForwardResponse.parseFrom(answer))
+        assertThat(ForwardResponse.parseFrom(response))
                 .isEqualTo(ForwardResponse.newBuilder()
                         .setOutcome(ForwardResponse.Outcome.FAILED)
                         .setError(KvError.NOT_ALL_UPDATED.name())

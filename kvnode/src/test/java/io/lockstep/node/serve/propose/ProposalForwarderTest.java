@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A follower has forwarded a put, and its connection breaks before the answer. */
+/** A follower has forwarded a put, and its connection breaks before the response. */
 @Timeout(60)
 class ProposalForwarderTest {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final FakeLog leading = new FakeLog(1);
     private final FakeLog following = new FakeLog(1);
-    private final CompletableFuture<ByteString> firstAnswer = new CompletableFuture<>();
+    private final CompletableFuture<ByteString> firstResponse = new CompletableFuture<>();
     private final Proposer leader = open(leading);
     private Proposer follower;
 
@@ -42,7 +42,7 @@ class ProposalForwarderTest {
 
     @BeforeEach
     void forwardPut() throws Exception {
-        following.follow(firstAnswer);
+        following.follow(firstResponse);
         follower = open(following);
         follower.propose(
                 Command.newBuilder().setPut(PutRequest.getDefaultInstance()),
@@ -65,11 +65,11 @@ class ProposalForwarderTest {
         }
     }
 
-    private void breakConnection(Function<ByteString, CompletableFuture<ByteString>> answer) throws Exception {
+    private void breakConnection(Function<ByteString, CompletableFuture<ByteString>> response) throws Exception {
         following.queryAnswers.add(
                 query -> CompletableFuture.failedFuture(new KvException.Failed(KvError.TIMEOUT_CONNECTION_LOST)));
-        following.queryAnswers.add(answer);
-        firstAnswer.completeExceptionally(new KvException.Unknown(KvError.TIMEOUT_CONNECTION_LOST));
+        following.queryAnswers.add(response);
+        firstResponse.completeExceptionally(new KvException.Unknown(KvError.TIMEOUT_CONNECTION_LOST));
         await().until(following.queryAnswers::isEmpty);
         drain();
     }

@@ -135,11 +135,11 @@ class ProposerTest {
 
     @Test
     void propose_committedByAnotherLeader_isAnsweredOnceItIsAppliedHere() throws Exception {
-        CompletableFuture<ByteString> answer = new CompletableFuture<>();
-        log.follow(answer);
+        CompletableFuture<ByteString> response = new CompletableFuture<>();
+        log.follow(response);
         CompletableFuture<CommandResult> call = propose();
         await().until(() -> log.forwarded.size() == 1);
-        answer.complete(ForwardResponse.newBuilder()
+        response.complete(ForwardResponse.newBuilder()
                 .setOutcome(ForwardResponse.Outcome.COMMITTED)
                 .build()
                 .toByteString());
@@ -234,9 +234,9 @@ class ProposerTest {
     void onForwarded_callerWaitsOnlyForAcceptance_answersBeforeItIsCommitted() throws Exception {
         log.hold();
         ForwardRequest request = forwarded(1).setAnswerWhenTaken(true).build();
-        ForwardResponse answer = ForwardResponse.parseFrom(
+        ForwardResponse response = ForwardResponse.parseFrom(
                 proposer.onForwarded(2, request.toByteString()).get(60, TimeUnit.SECONDS));
-        assertThat(answer.getOutcome()).isEqualTo(ForwardResponse.Outcome.TAKEN);
+        assertThat(response.getOutcome()).isEqualTo(ForwardResponse.Outcome.TAKEN);
     }
 
     @ParameterizedTest
@@ -335,8 +335,8 @@ class ProposerTest {
         return ForwardRequest.newBuilder().setTerm(term).setPatienceMillis(30_000);
     }
 
-    private static ForwardResponse answer(CompletableFuture<ByteString> answer) throws Exception {
-        return ForwardResponse.parseFrom(answer.get(60, TimeUnit.SECONDS));
+    private static ForwardResponse answer(CompletableFuture<ByteString> response) throws Exception {
+        return ForwardResponse.parseFrom(response.get(60, TimeUnit.SECONDS));
     }
 
     private static long soon() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random calls, leaders, refusals, lost answers and lost logs, on simulated time. At each step: no command can be executed twice, the
+ * Random calls, leaders, refusals, lost responses and lost logs, on simulated time. At each step: no command can be executed twice, the
  * window holds, and a caller's accepted writes keep their order. In the end every call has ended, with a true outcome.
  */
 class SendQueueSimulationTest {
@@ -76,7 +76,7 @@ class SendQueueSimulationTest {
         }
         settle();
         calls.forEach(this::checkOutcome);
-        forwarded.forEach(this::checkAnswer);
+        forwarded.forEach(this::checkResponse);
         assertThat(executed).as("something happened").hasSizeGreaterThan(50);
     }
 
@@ -89,7 +89,7 @@ class SendQueueSimulationTest {
             case 9 -> deliver();
             case 10, 11, 12 -> commit();
             case 13 -> driver.pass(random.nextInt(60));
-            case 14 -> loseAnswer();
+            case 14 -> loseResponse();
             default -> rare();
         }
     }
@@ -182,14 +182,14 @@ class SendQueueSimulationTest {
         }
     }
 
-    /** The connection breaks, or the log gives no answer. */
-    private void loseAnswer() {
+    /** The connection breaks, or the log gives no response. */
+    private void loseResponse() {
         if (!awaited.isEmpty()) {
-            loseAnswer(awaited.get(random.nextInt(awaited.size())));
+            loseResponse(awaited.get(random.nextInt(awaited.size())));
         }
     }
 
-    private void loseAnswer(Entry entry) {
+    private void loseResponse(Entry entry) {
         leaveOpen(entry);
         entry.batch.answerFollowers(ForwardedCommands.encode(new KvException.Unknown(KvError.LEADER_CHANGED)));
     }
@@ -248,7 +248,7 @@ class SendQueueSimulationTest {
         if (leaderOfTerm != HERE) {
             log.add(new Entry(null, term));
         }
-        List.copyOf(awaited).stream().filter(entry -> random.nextBoolean()).forEach(this::loseAnswer);
+        List.copyOf(awaited).stream().filter(entry -> random.nextBoolean()).forEach(this::loseResponse);
     }
 
     /** As the node's clock does. */
@@ -274,7 +274,7 @@ class SendQueueSimulationTest {
     /** A leader stays, and all that can be decided is. */
     private void settle() {
         elect();
-        List.copyOf(awaited).forEach(this::loseAnswer);
+        List.copyOf(awaited).forEach(this::loseResponse);
         driver.leads(HERE, term);
         leaderOfTerm = HERE;
         log.removeIf(entry -> entry.batch == null && entry.term == term);
@@ -297,18 +297,18 @@ class SendQueueSimulationTest {
         }
     }
 
-    private void checkAnswer(ForwardedCommands commands) {
-        assertThat(commands.answer).isCompleted();
-        ForwardResponse answer;
+    private void checkResponse(ForwardedCommands commands) {
+        assertThat(commands.response).isCompleted();
+        ForwardResponse response;
         try {
-            answer = ForwardResponse.parseFrom(commands.answer.join());
+            response = ForwardResponse.parseFrom(commands.response.join());
         } catch (com.google.protobuf.InvalidProtocolBufferException e) {
             throw new AssertionError(e);
         }
         boolean happened = executed.contains(OTHERS + forwarded.indexOf(commands));
-        if (answer.getOutcome() == Outcome.COMMITTED) {
+        if (response.getOutcome() == Outcome.COMMITTED) {
             assertThat(happened).isTrue();
-        } else if (answer.getOutcome() == Outcome.FAILED) {
+        } else if (response.getOutcome() == Outcome.FAILED) {
             assertThat(happened).isFalse();
         }
     }

@@ -47,8 +47,8 @@ class SendQueueTest {
     }
 
     private static ForwardResponse answer(ForwardedCommands commands) throws Exception {
-        assertThat(commands.answer).isCompleted();
-        return ForwardResponse.parseFrom(commands.answer.join());
+        assertThat(commands.response).isCompleted();
+        return ForwardResponse.parseFrom(commands.response.join());
     }
 
     /** Command 1 is in flight and fills the window. */
@@ -285,7 +285,7 @@ class SendQueueTest {
 
     /** The caller may have written the same key since: that must not be overwritten. */
     @Test
-    void accepted_refusedByTheLogAfterItsAnswer_isLostAndNotSentAgain() {
+    void accepted_refusedByTheLogAfterItsResponse_isLostAndNotSentAgain() {
         PendingCall call = sender.putAccepted();
         sender.send();
         sender.refuse(KvError.LEADER_CHANGED);
@@ -323,7 +323,7 @@ class SendQueueTest {
         assertThat(sender.send()).containsExactly(List.of(2L, OTHERS_COMMAND));
     }
 
-    /** Another leader gives one answer for all commands of a request. */
+    /** Another leader gives one response for all commands of a request. */
     @Test
     void accepted_betweenOthers_isForwardedApart() {
         sender.leads(ELSEWHERE, 2);
@@ -337,7 +337,7 @@ class SendQueueTest {
     void forwarded_committed_isAnswered() throws Exception {
         ForwardedCommands commands = sender.forwarded(request(1), OTHERS_COMMAND);
         assertThat(sender.send()).containsExactly(List.of(OTHERS_COMMAND));
-        assertThat(commands.answer).isNotDone();
+        assertThat(commands.response).isNotDone();
         sender.commit();
         assertThat(answer(commands).getOutcome()).isEqualTo(Outcome.COMMITTED);
     }
@@ -348,9 +348,9 @@ class SendQueueTest {
         assertThat(sender.send()).isEqualTo(NOTHING);
         assertThat(answer(old).getOutcome()).isEqualTo(Outcome.FAILED);
         sender.leads(ELSEWHERE, 9);
-        ForwardedCommands astray = sender.forwarded(request(9), OTHERS_COMMAND);
+        ForwardedCommands misdirected = sender.forwarded(request(9), OTHERS_COMMAND);
         assertThat(sender.send()).isEqualTo(NOTHING);
-        assertThat(answer(astray).getOutcome()).isEqualTo(Outcome.FAILED);
+        assertThat(answer(misdirected).getOutcome()).isEqualTo(Outcome.FAILED);
     }
 
     @Test

@@ -95,10 +95,10 @@ class CommitIndexQueryTest {
     @Test
     void ask_onAFollowerThatIsNoMajorityWithTheLeader_sharesARoundOfTheLeader() {
         leader.isOneEnough = false;
-        CompletableFuture<ReadPosition> answer = follower.question.ask();
-        assertThat(answer).as("the leader has not applied it yet").isNotDone();
+        CompletableFuture<ReadPosition> response = follower.question.ask();
+        assertThat(response).as("the leader has not applied it yet").isNotDone();
         leader.reads.onPublished(new ReadPosition(10, 1));
-        assertThat(answer).isCompletedWithValue(new ReadPosition(10, 0));
+        assertThat(response).isCompletedWithValue(new ReadPosition(10, 0));
         assertThat(leader.majorityAsked).isEqualTo(1);
     }
 
@@ -120,11 +120,11 @@ class CommitIndexQueryTest {
         leader.isOneEnough = false;
         ByteString request =
                 ReadIndexRequest.newBuilder().setWaitMillis(1_000).build().toByteString();
-        CompletableFuture<ByteString> answer = leader.question.answer(leader.reads, 2, request);
+        CompletableFuture<ByteString> response = leader.question.answer(leader.reads, 2, request);
         leader.known = new RaftLeadership(2, 6, false);
         leader.reads.onPublished(new ReadPosition(10, 1));
-        assertThat(answer).isCompleted();
-        assertThat(ReadIndexResponse.parseFrom(answer.join()))
+        assertThat(response).isCompleted();
+        assertThat(ReadIndexResponse.parseFrom(response.join()))
                 .isEqualTo(ReadIndexResponse.newBuilder().setIndex(10).build());
     }
 

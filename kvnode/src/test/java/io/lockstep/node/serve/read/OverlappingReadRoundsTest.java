@@ -53,13 +53,13 @@ class OverlappingReadRoundsTest {
     }
 
     @Test
-    void answer_ofAnEarlierRound_servesNoLaterRead() {
+    void response_ofAnEarlierRound_servesNoLaterRead() {
         WaitingRead first = reads.read();
         WaitingRead second = reads.read();
         assertThat(reads.begun).hasSize(2);
         reads.answer(reads.begun.get(0), 0);
-        assertThat(first.answer).isCompleted();
-        assertThat(second.answer).isNotDone();
+        assertThat(first.response).isCompleted();
+        assertThat(second.response).isNotDone();
         assertThat(reads.proven).containsExactly(reads.begun.get(0).begun);
     }
 
@@ -72,7 +72,7 @@ class OverlappingReadRoundsTest {
         reads.fail(reads.begun.get(1));
         reads.pass(600);
         List.copyOf(reads.begun.subList(0, 3)).forEach(round -> reads.answer(round, 0));
-        assertThat(healthy.answer).isCompleted();
+        assertThat(healthy.response).isCompleted();
         assertThat(reads.rounds.inFlight().flatMap(round -> round.reads.stream()))
                 .containsExactly(failed, lost);
     }
@@ -85,7 +85,7 @@ class OverlappingReadRoundsTest {
         reads.pass(3_000);
         assertThat(reads.begun).hasSize(1);
         reads.answer(reads.begun.get(0), 0);
-        assertThat(first.answer).isCompleted();
+        assertThat(first.response).isCompleted();
     }
 
     @Test
@@ -132,10 +132,10 @@ class OverlappingReadRoundsTest {
             reads.answer(Objects.requireNonNull(reads.begun.get(i).ofSource()), new ReadPosition(0, 5 + i));
         }
         reads.publish(1, 5);
-        assertThat(first.answer).isCompleted();
-        assertThat(second.answer).isNotDone();
+        assertThat(first.response).isCompleted();
+        assertThat(second.response).isNotDone();
         assertThat(reads.proven).containsExactly(reads.begun.get(0).begun);
         reads.publish(2, 6);
-        assertThat(second.answer).isCompleted();
+        assertThat(second.response).isCompleted();
     }
 }

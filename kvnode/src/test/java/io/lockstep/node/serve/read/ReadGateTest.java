@@ -55,9 +55,9 @@ class ReadGateTest {
     private final long deadline = System.nanoTime() + Duration.ofHours(1).toNanos();
 
     private static CompletableFuture<ReadPosition> asked(List<CompletableFuture<ReadPosition>> questions) {
-        CompletableFuture<ReadPosition> answer = new CompletableFuture<>();
-        questions.add(answer);
-        return answer;
+        CompletableFuture<ReadPosition> response = new CompletableFuture<>();
+        questions.add(response);
+        return response;
     }
 
     private void answerNewest(long index) {
@@ -65,7 +65,7 @@ class ReadGateTest {
     }
 
     @Test
-    void standby_sourceIsAskedAtTheSameTime_bothAnswersCount() {
+    void standby_sourceIsAskedAtTheSameTime_bothResponsesCount() {
         gate.onSite(FOLLOWS);
         CompletableFuture<Long> read = gate.await(deadline);
         assertThat(List.of(indexes.size(), revisions.size())).containsExactly(1, 1);
@@ -134,7 +134,7 @@ class ReadGateTest {
 
     /** A busy node asks less often, for more reads at once. */
     @Test
-    void answers_areOneTaskAPlaceAndThenTheNextRoundBegins() {
+    void responses_areOneTaskAPlaceAndThenTheNextRoundBegins() {
         CompletableFuture<Long> first = gate.await(deadline);
         CompletableFuture<Long> second = gate.await(deadline);
         calling = other;
@@ -158,7 +158,7 @@ class ReadGateTest {
     }
 
     @Test
-    void answers_areHeldUp_othersDoNotWaitForThem() {
+    void responses_areHeldUp_othersDoNotWaitForThem() {
         var first = gate.await(deadline);
         var second = gate.await(deadline);
         answerNewest(0);
@@ -169,7 +169,7 @@ class ReadGateTest {
 
     /** How far this node is has nothing to do with rounds. */
     @Test
-    void awaitApplied_endsWhileAnswersAreHeldUp_beginsNoRound() {
+    void awaitApplied_endsWhileResponsesAreHeldUp_beginsNoRound() {
         var first = gate.await(deadline);
         var second = gate.await(deadline);
         answerNewest(0);

@@ -12,17 +12,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Reads on a node that lags, in a cluster whose leader changes and whose answers are slow, fail, get lost, or come after their round
+ * Reads on a node that lags, in a cluster whose leader changes and whose responses are slow, fail, get lost, or come after their round
  * was abandoned. After each step: nobody has read a state that lacks what was committed when the read arrived, every read ends once
- * and by its deadline, and the answer of an abandoned round opens nothing.
+ * and by its deadline, and the response of an abandoned round opens nothing.
  */
 class ReadRoundsSimulationTest {
     private static final int STEPS = 20_000;
 
     private record Arrived(WaitingRead read, ReadPosition committed) {}
 
-    /** @param answer what was committed when the question was asked; it may come at any later time */
-    private record Question(ReadRound round, ReadPosition answer) {}
+    /** @param response what was committed when the question was asked; it may come at any later time */
+    private record Question(ReadRound round, ReadPosition response) {}
 
     private Random random = new Random();
     private final SimulatedReads reads = new SimulatedReads();
@@ -71,7 +71,7 @@ class ReadRoundsSimulationTest {
             case 3, 4 ->
                 committed = new ReadPosition(committed.appliedIndex() + 1, committed.revision() + random.nextInt(2));
             case 5, 6 -> apply();
-            case 7, 8 -> answer();
+            case 7, 8 -> respond();
             case 9, 10 -> reads.pass(20);
             default -> disturb();
         }
@@ -91,7 +91,7 @@ class ReadRoundsSimulationTest {
         }
     }
 
-    private void answer() {
+    private void respond() {
         if (questions.isEmpty()) {
             return;
         }
@@ -107,7 +107,7 @@ class ReadRoundsSimulationTest {
         if (random.nextInt(5) == 0) {
             reads.fail(question.round);
         } else {
-            reads.answer(question.round, question.answer);
+            reads.answer(question.round, question.response);
         }
         if (isAbandoned) {
             late++;
@@ -126,7 +126,7 @@ class ReadRoundsSimulationTest {
             case 2 -> reads.pass(random.nextInt(2_000));
             case 3 -> reads.rounds.probe();
             case 4 -> questions.clear(); // lost on the way
-            default -> open.stream().findAny().ifPresent(arrived -> arrived.read.answer.cancel(false));
+            default -> open.stream().findAny().ifPresent(arrived -> arrived.read.response.cancel(false));
         }
     }
 
@@ -138,8 +138,8 @@ class ReadRoundsSimulationTest {
             assertThat(isLate).as("waits beyond its deadline").isFalse();
             return false;
         }
-        assertThat(read.answer).isDone();
-        if (read.answer.isCancelled()) {
+        assertThat(read.response).isDone();
+        if (read.response.isCancelled()) {
             return true;
         }
         KvError refusal = SimulatedReads.refusal(read);

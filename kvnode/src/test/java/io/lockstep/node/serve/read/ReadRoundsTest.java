@@ -26,14 +26,14 @@ class ReadRoundsTest {
         WaitingRead third = reads.read();
         assertThat(reads.begun).hasSize(1);
         reads.answer(reads.begun.get(0), 0);
-        assertThat(first.answer).isCompletedWithValue(0L);
-        assertThat(second.answer)
+        assertThat(first.response).isCompletedWithValue(0L);
+        assertThat(second.response)
                 .as("its round may have begun before it arrived")
                 .isNotDone();
         assertThat(reads.begun).hasSize(2);
         reads.answer(reads.begun.get(1), 0);
-        assertThat(second.answer).isCompleted();
-        assertThat(third.answer).isCompleted();
+        assertThat(second.response).isCompleted();
+        assertThat(third.response).isCompleted();
     }
 
     /** The gate reads the list while other threads use the rounds. */
@@ -53,9 +53,9 @@ class ReadRoundsTest {
         WaitingRead read = reads.read();
         reads.answer(reads.newest(), 6);
         reads.publish(5, 2);
-        assertThat(read.answer).isNotDone();
+        assertThat(read.response).isNotDone();
         reads.publish(6, 2);
-        assertThat(read.answer).isCompletedWithValue(6L);
+        assertThat(read.response).isCompletedWithValue(6L);
     }
 
     /** As a follower whose disk is slow: each round finds an index that is applied long after the round would be given up. */
@@ -70,9 +70,9 @@ class ReadRoundsTest {
         }
         assertThat(reads.begun).as("one round a read, and none is repeated").hasSize(20);
         assertThat(all.subList(0, 17))
-                .allSatisfy(read -> assertThat(read.answer).isCompleted());
+                .allSatisfy(read -> assertThat(read.response).isCompleted());
         assertThat(all.subList(17, 20))
-                .allSatisfy(read -> assertThat(read.answer).isNotDone());
+                .allSatisfy(read -> assertThat(read.response).isNotDone());
     }
 
     @Test
@@ -85,7 +85,7 @@ class ReadRoundsTest {
         assertThat(reads.begun).hasSize(2);
         reads.answer(reads.newest(), 5);
         reads.publish(5, 1);
-        assertThat(second.answer).isCompletedWithValue(5L);
+        assertThat(second.response).isCompletedWithValue(5L);
     }
 
     @Test
@@ -102,14 +102,14 @@ class ReadRoundsTest {
     }
 
     @Test
-    void leadershipChanged_answerOfTheOldRound_opensNothing() {
+    void leadershipChanged_responseOfTheOldRound_opensNothing() {
         WaitingRead read = reads.read();
         reads.changeLeader();
         assertThat(reads.begun).hasSize(2);
         reads.answer(reads.begun.get(0), 0);
-        assertThat(read.answer).isNotDone();
+        assertThat(read.response).isNotDone();
         reads.answer(reads.begun.get(1), 0);
-        assertThat(read.answer).isCompleted();
+        assertThat(read.response).isCompleted();
     }
 
     @Test
@@ -121,19 +121,19 @@ class ReadRoundsTest {
         reads.pass(5_000);
         assertThat(reads.begun).hasSize(1);
         reads.publish(3, 1);
-        assertThat(read.answer).isCompletedWithValue(3L);
+        assertThat(read.response).isCompletedWithValue(3L);
     }
 
     @Test
     void round_failed_isRepeatedAfterAPause() {
         WaitingRead read = reads.read();
         reads.fail(reads.newest());
-        assertThat(read.answer).isNotDone();
+        assertThat(read.response).isNotDone();
         assertThat(reads.begun).hasSize(1);
         reads.pass(20);
         assertThat(reads.begun).hasSize(2);
         reads.answer(reads.newest(), 0);
-        assertThat(read.answer).isCompleted();
+        assertThat(read.response).isCompleted();
         assertThat(reads.rounds.failedTotal()).isEqualTo(1);
         assertThat(reads.rounds.begunTotal()).isEqualTo(2);
     }
@@ -146,9 +146,9 @@ class ReadRoundsTest {
         reads.pass(20);
         assertThat(reads.begun).hasSize(2);
         reads.answer(reads.begun.get(0), 0);
-        assertThat(read.answer).isNotDone();
+        assertThat(read.response).isNotDone();
         reads.answer(reads.begun.get(1), 0);
-        assertThat(read.answer).isCompleted();
+        assertThat(read.response).isCompleted();
     }
 
     @Test
@@ -156,7 +156,7 @@ class ReadRoundsTest {
         WaitingRead inFlight = reads.read(0, 1_000);
         WaitingRead next = reads.read(0, 1_000);
         reads.pass(980);
-        assertThat(next.answer).isNotDone();
+        assertThat(next.response).isNotDone();
         reads.pass(20);
         assertThat(refusal(inFlight)).isEqualTo(KvError.TIMEOUT);
         assertThat(refusal(next)).isEqualTo(KvError.TIMEOUT);
@@ -168,7 +168,7 @@ class ReadRoundsTest {
         WaitingRead read = reads.read(0, 7_000);
         WaitingRead hurried = reads.read(0, 1_000);
         reads.pass(3_480);
-        assertThat(read.answer).isNotDone();
+        assertThat(read.response).isNotDone();
         assertThat(refusal(hurried)).as("its deadline came first").isEqualTo(KvError.NO_LEADER);
         reads.pass(20);
         assertThat(refusal(read)).isEqualTo(KvError.NO_LEADER);
@@ -180,11 +180,11 @@ class ReadRoundsTest {
         reads.pass(4_000);
         reads.hasLeader = false;
         reads.pass(1_400);
-        assertThat(read.answer).isNotDone();
+        assertThat(read.response).isNotDone();
         reads.hasLeader = true;
         reads.pass(20);
         reads.answer(reads.newest(), 0);
-        assertThat(read.answer).isCompleted();
+        assertThat(read.response).isCompleted();
     }
 
     @Test
@@ -192,7 +192,7 @@ class ReadRoundsTest {
         WaitingRead read = reads.read(0, 5_000);
         reads.answer(reads.newest(), 3);
         reads.pass(4_980);
-        assertThat(read.answer).isNotDone();
+        assertThat(read.response).isNotDone();
         reads.pass(20);
         assertThat(refusal(read)).isEqualTo(KvError.TIMEOUT);
     }
@@ -200,11 +200,11 @@ class ReadRoundsTest {
     @Test
     void tick_readsThatNobodyWaitsFor_makeSpaceForOthers() {
         for (int i = 0; i < 100; i++) {
-            reads.read().answer.cancel(false);
+            reads.read().response.cancel(false);
         }
         assertThat(refusal(reads.read())).isEqualTo(KvError.TOO_MANY_REQUESTS);
         reads.pass(20);
-        assertThat(reads.read().answer).isNotDone();
+        assertThat(reads.read().response).isNotDone();
     }
 
     @Test
@@ -214,7 +214,7 @@ class ReadRoundsTest {
         }
         assertThat(refusal(reads.read())).isEqualTo(KvError.TOO_MANY_REQUESTS);
         reads.answer(reads.newest(), 0);
-        assertThat(reads.read().answer).isNotDone();
+        assertThat(reads.read().response).isNotDone();
     }
 
     @Test
@@ -236,10 +236,10 @@ class ReadRoundsTest {
         WaitingRead six = reads.read(6, 7_000);
         WaitingRead eight = reads.read(8, 7_000);
         reads.publish(7, 7);
-        assertThat(six.answer).isCompleted();
-        assertThat(eight.answer).isNotDone();
+        assertThat(six.response).isCompleted();
+        assertThat(eight.response).isNotDone();
         reads.publish(8, 8);
-        assertThat(eight.answer).isCompleted();
+        assertThat(eight.response).isCompleted();
         reads.answer(reads.newest(), 8);
         assertThat(reads.rounds.awaitsState()).isFalse();
     }
@@ -250,12 +250,12 @@ class ReadRoundsTest {
         WaitingRead six = reads.read(6, 7_000);
         reads.answer(reads.newest(), 5);
         assertThat(refusal(six)).isEqualTo(KvError.FUTURE_REVISION);
-        assertThatThrownBy(six.answer::join).hasCauseInstanceOf(KvException.Rejected.class);
+        assertThatThrownBy(six.response::join).hasCauseInstanceOf(KvException.Rejected.class);
     }
 
     @Test
     void revision_nobodyWaitsForIt_isForgotten() {
-        reads.read(Long.MAX_VALUE, 7_000).answer.cancel(false);
+        reads.read(Long.MAX_VALUE, 7_000).response.cancel(false);
         assertThat(reads.rounds.awaitsState()).isTrue();
         reads.pass(20);
         assertThat(reads.rounds.awaitsState()).isFalse();
@@ -270,7 +270,7 @@ class ReadRoundsTest {
         reads.rounds.add(reached, 3);
         reads.rounds.add(missed, 4);
         reads.publish(3, 1);
-        assertThat(reached.answer).isCompletedWithValue(3L);
+        assertThat(reached.response).isCompletedWithValue(3L);
         reads.pass(1_000);
         assertThat(refusal(missed)).isEqualTo(KvError.TIMEOUT);
         assertThat(reads.begun).isEmpty();

@@ -29,8 +29,8 @@ class ReadsAcrossSitesSimulationTest {
     /** @param acknowledged the newest revision that a client may have seen when the read arrived */
     private record Arrived(WaitingRead read, long acknowledged, long committed) {}
 
-    /** @param answer null: the other site does not lead */
-    private record Question(ReadRound.Asking round, ReadPosition answer) {}
+    /** @param response null: the other site does not lead */
+    private record Question(ReadRound.Asking round, ReadPosition response) {}
 
     private Random random = new Random();
     private final SimulatedReads reads = new SimulatedReads();
@@ -92,7 +92,7 @@ class ReadsAcrossSitesSimulationTest {
             case 6, 7, 8 -> apply();
             case 9, 10, 11 -> {
                 reads.pass(far ? 20 : 0);
-                answer();
+                respond();
             }
             case 12 -> reads.pass(20);
             default -> takeOver();
@@ -175,7 +175,7 @@ class ReadsAcrossSitesSimulationTest {
         reads.publish(index + 1, entry.revision);
     }
 
-    /** What each question gets is decided when it is asked; the answer may come at any later time. */
+    /** What each question gets is decided when it is asked; the response may come at any later time. */
     private void noteQuestions() {
         for (; asked < reads.begun.size(); asked++) {
             ReadRound.Asking round = reads.begun.get(asked);
@@ -188,18 +188,18 @@ class ReadsAcrossSitesSimulationTest {
         }
     }
 
-    private void answer() {
+    private void respond() {
         if (questions.isEmpty()) {
             return;
         }
         Question question = questions.remove(random.nextInt(Math.min(questions.size(), 3)));
         boolean isIndexOpen = questions.stream().anyMatch(other -> other.round.ofSource() == question.round);
         if (isIndexOpen) {
-            questions.add(question); // its answer counts once the index is known
-        } else if (question.answer == null || random.nextInt(10) == 0) {
+            questions.add(question); // its response counts once the index is known
+        } else if (question.response == null || random.nextInt(10) == 0) {
             reads.fail(question.round);
         } else {
-            reads.answer(question.round, question.answer);
+            reads.answer(question.round, question.response);
         }
     }
 

@@ -38,11 +38,11 @@ class ReadsAtStandbyTest {
         WaitingRead read = reads.read();
         reads.answer(reads.newest(), 3);
         reads.publish(3, 1);
-        assertThat(read.answer).as("the source may have more").isNotDone();
+        assertThat(read.response).as("the source may have more").isNotDone();
         reads.answer(newestAtSource(), new ReadPosition(3, 2));
-        assertThat(read.answer).isNotDone();
+        assertThat(read.response).isNotDone();
         reads.publish(4, 2);
-        assertThat(read.answer).isCompleted();
+        assertThat(read.response).isCompleted();
     }
 
     @Test
@@ -57,7 +57,7 @@ class ReadsAtStandbyTest {
         assertThat(reads.proven).as("the oldest round is kept").hasSize(1);
         reads.publish(5, 1_500);
         assertThat(reads.proven.size()).isEqualTo(1_001);
-        assertThat(patient.answer).isCompleted();
+        assertThat(patient.response).isCompleted();
     }
 
     private WaitingRead askSource(WaitingRead read, long revisionThere) {
@@ -77,11 +77,11 @@ class ReadsAtStandbyTest {
         reads.publish(4, 1);
         reads.changeSite(FOLLOWS);
         reads.publish(5, 1);
-        assertThat(read.answer).as("the write is missing here").isNotDone();
+        assertThat(read.response).as("the write is missing here").isNotDone();
         reads.answer(reads.newest(), 5);
         reads.answer(newestAtSource(), new ReadPosition(5, 2));
         reads.publish(6, 2);
-        assertThat(read.answer).isCompleted();
+        assertThat(read.response).isCompleted();
         assertThat(reads.proven).hasSize(1);
     }
 
@@ -92,9 +92,9 @@ class ReadsAtStandbyTest {
         reads.answer(reads.newest(), 3);
         reads.changeSite(LEADS);
         reads.publish(4, 1);
-        assertThat(read.answer).isNotDone();
+        assertThat(read.response).isNotDone();
         reads.answer(reads.newest(), 4);
-        assertThat(read.answer).isCompleted();
+        assertThat(read.response).isCompleted();
     }
 
     /** What a lost source had acknowledged may never come. */
@@ -108,7 +108,7 @@ class ReadsAtStandbyTest {
         reads.changeSite(LEADS);
         reads.answer(reads.newest(), 4);
         reads.publish(4, 1);
-        assertThat(read.answer).isCompleted();
+        assertThat(read.response).isCompleted();
     }
 
     @Test
@@ -122,10 +122,10 @@ class ReadsAtStandbyTest {
         reads.answer(reads.newest(), 1);
         reads.publish(1, 1);
         reads.answer(newestAtSource(), new ReadPosition(1, 1));
-        assertThat(second.answer).isCompleted();
-        assertThat(first.answer).isNotDone();
+        assertThat(second.response).isCompleted();
+        assertThat(first.response).isNotDone();
         reads.answer(firstAtSource, new ReadPosition(1, 1));
-        assertThat(first.answer).isCompleted();
+        assertThat(first.response).isCompleted();
     }
 
     @Test
@@ -139,9 +139,9 @@ class ReadsAtStandbyTest {
                 reads.pass(20);
                 reads.answer(reads.newest(), 3);
             }
-            assertThat(ofCluster.answer).isCompleted();
+            assertThat(ofCluster.response).isCompleted();
         }
-        assertThat(ofKeys.answer).isNotDone();
+        assertThat(ofKeys.response).isNotDone();
     }
 
     /** As without a leader: the client has time left to ask another member. */
@@ -150,7 +150,7 @@ class ReadsAtStandbyTest {
         reads.changeSite(FOLLOWS);
         WaitingRead read = reads.read();
         WaitingRead hurried = reads.read(0, 1_000);
-        while (!read.answer.isDone()) {
+        while (!read.response.isDone()) {
             reads.answer(reads.newest(), 0);
             reads.pass(20);
         }
@@ -173,7 +173,7 @@ class ReadsAtStandbyTest {
         assertThat(reads.begun).hasSize(2);
         reads.answer(reads.newest(), 0);
         reads.answer(newestAtSource(), ReadPosition.START);
-        assertThat(read.answer).isCompleted();
+        assertThat(read.response).isCompleted();
     }
 
     @Test
@@ -181,12 +181,12 @@ class ReadsAtStandbyTest {
         WaitingRead waiting = reads.read();
         reads.changeSite(record(Role.SUPERSEDED));
         assertThat(refusal(waiting)).isEqualTo(KvError.SITE_SUPERSEDED);
-        assertThatThrownBy(reads.read().answer::join)
+        assertThatThrownBy(reads.read().response::join)
                 .hasCauseInstanceOf(KvException.Failed.class)
                 .hasMessageEndingWith(": http://a1:2379, http://a2:2379");
         WaitingRead ofCluster = reads.read(WaitingRead.OF_CLUSTER, 7_000);
         reads.answer(reads.newest(), 0);
-        assertThat(ofCluster.answer).isCompleted();
+        assertThat(ofCluster.response).isCompleted();
         assertThat(reads.proven).isEmpty();
     }
 

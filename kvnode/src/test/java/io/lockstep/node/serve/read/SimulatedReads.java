@@ -99,33 +99,33 @@ final class SimulatedReads {
         }
     }
 
-    /** What follows from a change; answers are given at once. */
+    /** What follows from a change; responses are given at once. */
     void settle() {
         rounds.published(here);
         for (ReadRound round : rounds.takeOpened()) {
             if (round instanceof ReadRound.OfKeys ofKeys) {
                 proven.add(ofKeys.begun);
             }
-            round.reads.forEach(WaitingRead::giveAnswer);
+            round.reads.forEach(WaitingRead::giveResponse);
             if (!round.reads.isEmpty()) {
-                rounds.answersGiven(nowNanos);
+                rounds.responsesGiven(nowNanos);
             }
         }
-        rounds.takeRefused().forEach(WaitingRead::giveAnswer);
+        rounds.takeRefused().forEach(WaitingRead::giveResponse);
         if (rounds.isRoundDue(nowNanos)) {
             begun.add(rounds.begin(nowNanos, bound.timestamp()));
         }
     }
 
-    /** Why the read was refused; null: it waits, or has its answer. */
-    static @Nullable KvError refusal(CompletableFuture<?> answer) {
-        return answer.isCompletedExceptionally()
-                ? answer.handle((found, failure) -> ((KvException) KvException.causeOf(failure)).error())
+    /** Why the read was refused; null: it waits, or has its response. */
+    static @Nullable KvError refusal(CompletableFuture<?> response) {
+        return response.isCompletedExceptionally()
+                ? response.handle((found, failure) -> ((KvException) KvException.causeOf(failure)).error())
                         .join()
                 : null;
     }
 
     static @Nullable KvError refusal(WaitingRead read) {
-        return refusal(read.answer);
+        return refusal(read.response);
     }
 }

@@ -17,12 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The test acts as member 1 of three, and scripts the answers of the other two. */
+/** The test acts as member 1 of three, and scripts the responses of the other two. */
 class CorruptionCheckTest implements CorruptionCheck.Cluster {
     private static final int HASH = 7;
 
     private final long startNanos = System.nanoTime();
-    private final Map<Long, CompletableFuture<Optional<Integer>>> answers = new TreeMap<>(Map.of(
+    private final Map<Long, CompletableFuture<Optional<Integer>>> responses = new TreeMap<>(Map.of(
             2L, CompletableFuture.completedFuture(Optional.of(HASH)),
             3L, CompletableFuture.completedFuture(Optional.of(HASH))));
     private final List<Long> asked = new ArrayList<>();
@@ -86,22 +86,22 @@ class CorruptionCheckTest implements CorruptionCheck.Cluster {
 
     @Test
     void memberWithOtherHistory_isAskedAgain_oneThatIsAwayIsNot() {
-        answers.put(2L, CompletableFuture.failedFuture(new KvException.Failed(KvError.NO_LEADER)));
-        answers.put(3L, CompletableFuture.completedFuture(Optional.empty()));
+        responses.put(2L, CompletableFuture.failedFuture(new KvException.Failed(KvError.NO_LEADER)));
+        responses.put(3L, CompletableFuture.completedFuture(Optional.empty()));
         CorruptionCheck check = check(Duration.ZERO);
         check.onTick(after(5));
         check.onTick(after(6));
         assertThat(asked).containsExactly(2L, 3L);
 
-        answers.put(3L, CompletableFuture.completedFuture(Optional.of(HASH)));
+        responses.put(3L, CompletableFuture.completedFuture(Optional.of(HASH)));
         check.onTick(after(20));
         check.onTick(after(60));
         assertThat(asked).containsExactly(2L, 3L, 2L, 3L);
     }
 
     @Test
-    void answerThatIsLost_isAskedForAgain_notForEver() {
-        answers.put(3L, CompletableFuture.failedFuture(new KvException.Unknown(KvError.TIMEOUT)));
+    void responseThatIsLost_isAskedForAgain_notForEver() {
+        responses.put(3L, CompletableFuture.failedFuture(new KvException.Unknown(KvError.TIMEOUT)));
         CorruptionCheck check = check(Duration.ZERO);
         for (int seconds = 5; seconds < 600; seconds++) {
             check.onTick(after(seconds));
@@ -111,14 +111,14 @@ class CorruptionCheckTest implements CorruptionCheck.Cluster {
 
     @Test
     void memberThatDiffers_isAccused() {
-        answers.put(3L, CompletableFuture.completedFuture(Optional.of(8)));
+        responses.put(3L, CompletableFuture.completedFuture(Optional.of(8)));
         check(Duration.ZERO).onTick(after(5));
         assertThat(accused).containsExactly(3L);
     }
 
     @Test
     void alarm_disarmedWhileTheMemberStillDiffers_isRaisedAgainAtOnce() {
-        answers.put(3L, CompletableFuture.completedFuture(Optional.of(8)));
+        responses.put(3L, CompletableFuture.completedFuture(Optional.of(8)));
         CorruptionCheck check = check(Duration.ofHours(1));
         check.onTick(after(5));
         check.onTick(after(6));
@@ -178,7 +178,7 @@ class CorruptionCheckTest implements CorruptionCheck.Cluster {
     public CompletableFuture<Optional<Integer>> ask(
             long member, CorruptionCheck.HashRequest request, Duration timeout) {
         asked.add(member);
-        return answers.get(member);
+        return responses.get(member);
     }
 
     @Override

@@ -46,9 +46,9 @@ class MoveLeaderTest {
             int leader = cluster.awaitLeader();
             int target = (leader + 1) % 3;
 
-            MoveLeaderResponse answer = move(leader, cluster.node(target).memberId());
+            MoveLeaderResponse response = move(leader, cluster.node(target).memberId());
 
-            assertThat(answer.hasHeader()).isFalse();
+            assertThat(response.hasHeader()).isFalse();
             assertThat(cluster.node(leader).leaderId())
                     .isEqualTo(cluster.node(target).memberId());
         }

@@ -68,7 +68,7 @@ class RetentionPolicyTest {
     }
 
     @Test
-    void periodic_compactionFails_isTriedAgainAtTheNextLook() {
+    void periodic_compactionFails_isTriedAgainAtTheNextCheck() {
         RetentionPolicy rule = new RetentionPolicy.Periodic(Duration.ofMinutes(10), ageStore, 0);
         List<Integer> dueAt = new ArrayList<>();
         for (int second = 0; second <= 640; second += STEP_SECONDS) {

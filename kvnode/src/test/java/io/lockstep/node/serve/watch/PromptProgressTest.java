@@ -48,9 +48,9 @@ class PromptProgressTest {
         }
 
         List<Long> notified() {
-            return sink.answers.stream()
-                    .filter(answer -> answer.response().getWatchId() == WatchStream.NO_WATCHER)
-                    .map(RecordingSink.Answer::revision)
+            return sink.responses.stream()
+                    .filter(response -> response.response().getWatchId() == WatchStream.NO_WATCHER)
+                    .map(RecordingSink.Response::revision)
                     .toList();
         }
     }
@@ -103,12 +103,12 @@ class PromptProgressTest {
     void eventOfTheNotifiedRevision_comesFirst() {
         nowNanos = System.nanoTime();
         Client client = new Client().watch(true).request();
-        client.sink.answers.clear();
+        client.sink.responses.clear();
 
         change(0, "a");
 
-        assertThat(client.sink.answers)
-                .extracting(answer -> answer.response().getEventsCount())
+        assertThat(client.sink.responses)
+                .extracting(response -> response.response().getEventsCount())
                 .containsExactly(1, 0);
     }
 

@@ -17,9 +17,9 @@ final class RecordingSink implements WatchResponseSink, ResponseBacklog {
     /** After this long without progress, a stream may be reset for the sake of others. */
     static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    record Answer(WatchResponse response, long revision) {}
+    record Response(WatchResponse response, long revision) {}
 
-    final List<Answer> answers = new ArrayList<>();
+    final List<Response> responses = new ArrayList<>();
     final Map<Long, List<Event>> events = new HashMap<>();
     int mayTake = Integer.MAX_VALUE;
 
@@ -49,14 +49,14 @@ final class RecordingSink implements WatchResponseSink, ResponseBacklog {
     }
 
     @Override
-    public void send(WatchResponse.Builder answer, long revision, SharedEvents shared) {
+    public void send(WatchResponse.Builder response, long revision, SharedEvents shared) {
         if (paused) {
             unsent.add(shared.encoded());
         }
         try {
             for (Iterator<EncodedEvents> rest = shared.encoded().iterator(); rest.hasNext(); ) {
                 EncodedEvents next = rest.next();
-                send(answer.clone().mergeFrom(next.protobuf()), rest.hasNext() ? next.revision() : revision);
+                send(response.clone().mergeFrom(next.protobuf()), rest.hasNext() ? next.revision() : revision);
             }
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
@@ -100,10 +100,10 @@ final class RecordingSink implements WatchResponseSink, ResponseBacklog {
     }
 
     @Override
-    public void send(WatchResponse.Builder answer, long revision) {
+    public void send(WatchResponse.Builder response, long revision) {
         mayTake -= mayTake == Integer.MAX_VALUE || mayTake == 0 ? 0 : 1;
-        WatchResponse built = answer.build();
-        answers.add(new Answer(built, revision));
+        WatchResponse built = response.build();
+        responses.add(new Response(built, revision));
         events.computeIfAbsent(built.getWatchId(), id -> new ArrayList<>()).addAll(built.getEventsList());
     }
 
@@ -113,7 +113,7 @@ final class RecordingSink implements WatchResponseSink, ResponseBacklog {
     }
 
     WatchResponse last() {
-        return answers.get(answers.size() - 1).response();
+        return responses.get(responses.size() - 1).response();
     }
 
     List<String> of(long id) {

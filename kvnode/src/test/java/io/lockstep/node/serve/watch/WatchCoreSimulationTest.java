@@ -185,11 +185,11 @@ class WatchCoreSimulationTest {
                 .setProgressNotify(!client.sink.json)
                 .build();
         long now = history.revision;
-        int before = client.sink.answers.size();
+        int before = client.sink.responses.size();
         core.create(client.stream, built);
-        WatchResponse created = client.sink.answers.get(before).response();
+        WatchResponse created = client.sink.responses.get(before).response();
         assertThat(created.getCreated()).isTrue();
-        assertThat(client.sink.answers.get(before).revision()).isEqualTo(now);
+        assertThat(client.sink.responses.get(before).revision()).isEqualTo(now);
         client.watchers.add(new Expected(
                 created.getWatchId(),
                 WatchRange.of(built.getKey(), built.getRangeEnd()),
@@ -254,13 +254,14 @@ class WatchCoreSimulationTest {
 
     private void checkNotifications(Runnable notify) {
         List<Integer> before =
-                clients.stream().map(client -> client.sink.answers.size()).toList();
+                clients.stream().map(client -> client.sink.responses.size()).toList();
         notify.run();
         for (int i = 0; i < clients.size(); i++) {
             Client client = clients.get(i);
-            for (RecordingSink.Answer answer : client.sink.answers.subList(before.get(i), client.sink.answers.size())) {
-                assertThat(answer.response().getWatchId()).isEqualTo(-1);
-                client.watchers.forEach(watcher -> checkUpTo(client, watcher, answer.revision()));
+            for (RecordingSink.Response response :
+                    client.sink.responses.subList(before.get(i), client.sink.responses.size())) {
+                assertThat(response.response().getWatchId()).isEqualTo(-1);
+                client.watchers.forEach(watcher -> checkUpTo(client, watcher, response.revision()));
             }
         }
     }
@@ -279,7 +280,7 @@ class WatchCoreSimulationTest {
 
     private void checkWhole(Client client, Expected watcher) {
         checkUpTo(client, watcher, history.revision);
-        checkAnswers(client, watcher);
+        checkResponses(client, watcher);
     }
 
     /** Checks that the watcher got exactly its events up to the revision, or a prefix of them if it has ended. */
@@ -301,33 +302,33 @@ class WatchCoreSimulationTest {
     }
 
     private static boolean isOver(Client client, Expected watcher) {
-        return client.sink.answers.stream()
-                .anyMatch(answer -> answer.response().getWatchId() == watcher.id()
-                        && answer.response().getCanceled());
+        return client.sink.responses.stream()
+                .anyMatch(response -> response.response().getWatchId() == watcher.id()
+                        && response.response().getCanceled());
     }
 
-    private void checkAnswers(Client client, Expected watcher) {
+    private void checkResponses(Client client, Expected watcher) {
         boolean over = false;
         long last = 0;
         boolean inFragments = false;
-        for (RecordingSink.Answer answer : client.sink.answers) {
-            if (answer.response().getWatchId() != watcher.id()) {
+        for (RecordingSink.Response response : client.sink.responses) {
+            if (response.response().getWatchId() != watcher.id()) {
                 continue;
             }
             assertThat(over).as("nothing follows the end").isFalse();
-            over = answer.response().getCanceled();
-            if (over && answer.response().getCompactRevision() != 0) {
-                assertThat(answer.revision()).isZero();
+            over = response.response().getCanceled();
+            if (over && response.response().getCompactRevision() != 0) {
+                assertThat(response.revision()).isZero();
             }
-            List<Event> events = answer.response().getEventsList();
+            List<Event> events = response.response().getEventsList();
             if (!events.isEmpty()) {
                 assertThat(events.get(0).getKv().getModRevision())
                         .as("no revision in two answers")
                         .isGreaterThan(inFragments ? last - 1 : last);
-                inFragments = answer.response().getFragment();
-                checkForm(answer.response(), watcher.request());
+                inFragments = response.response().getFragment();
+                checkForm(response.response(), watcher.request());
                 last = events.get(events.size() - 1).getKv().getModRevision();
-                assertThat(answer.revision()).isGreaterThanOrEqualTo(last);
+                assertThat(response.revision()).isGreaterThanOrEqualTo(last);
             }
         }
     }

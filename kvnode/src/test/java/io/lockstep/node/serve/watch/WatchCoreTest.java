@@ -53,10 +53,10 @@ class WatchCoreTest {
         core.create(stream, watch("a").setWatchId(2).build());
         core.create(stream, watch("a").setWatchId(-3).build());
 
-        assertThat(sink.answers)
-                .extracting(answer -> answer.response().getWatchId())
+        assertThat(sink.responses)
+                .extracting(response -> response.response().getWatchId())
                 .containsExactly(0L, 1L, 2L, -1L, -3L);
-        assertThat(sink.answers.get(3).response())
+        assertThat(sink.responses.get(3).response())
                 .isEqualTo(WatchResponse.newBuilder()
                         .setWatchId(-1)
                         .setCreated(true)
@@ -66,7 +66,7 @@ class WatchCoreTest {
     }
 
     @Test
-    void streamWithoutMemoryForAnAnswer_failsAloneAndTheOthersHearAll() {
+    void streamWithoutMemoryForAResponse_failsAloneAndTheOthersHearAll() {
         AtomicInteger failures = new AtomicInteger();
         WatchStream full = new WatchStream(HUB, new WatchResponseSink() {
             @Override
@@ -75,8 +75,8 @@ class WatchCoreTest {
             }
 
             @Override
-            public void send(WatchResponse.Builder answer, long revision) {
-                if (answer.getEventsCount() > 0) {
+            public void send(WatchResponse.Builder response, long revision) {
+                if (response.getEventsCount() > 0) {
                     throw new OutOfMemoryError("as many others read nothing");
                 }
             }
@@ -116,7 +116,7 @@ class WatchCoreTest {
         core.progress(stream, 0);
         core.tick(1);
         core.tick(TimeUnit.SECONDS.toNanos(20));
-        assertThat(sink.answers).hasSize(1);
+        assertThat(sink.responses).hasSize(1);
 
         happen("a");
         assertThat(sink.of(0)).containsExactly("4+a");
@@ -127,18 +127,18 @@ class WatchCoreTest {
     @Test
     void progress_withoutWatchersOrWithAnUnsyncedOne_isNotAnswered() {
         core.progress(stream, 0);
-        assertThat(sink.answers).isEmpty();
+        assertThat(sink.responses).isEmpty();
 
         happen("a");
         core.create(stream, watch("a").setStartRevision(2).build());
         core.progress(stream, 0);
-        assertThat(sink.answers).hasSize(1);
+        assertThat(sink.responses).hasSize(1);
 
         catchUp();
         core.progress(stream, 0);
         assertThat(sink.of(0)).containsExactly("2+a");
-        assertThat(sink.answers.get(2).response().getWatchId()).isEqualTo(-1);
-        assertThat(sink.answers.get(2).revision()).isEqualTo(2);
+        assertThat(sink.responses.get(2).response().getWatchId()).isEqualTo(-1);
+        assertThat(sink.responses.get(2).revision()).isEqualTo(2);
     }
 
     /**
@@ -152,7 +152,7 @@ class WatchCoreTest {
         AppliedChanges waiting = history.batch(List.of(List.of("a")));
 
         core.progress(stream, 0);
-        assertThat(sink.answers.get(1).revision()).isEqualTo(1);
+        assertThat(sink.responses.get(1).revision()).isEqualTo(1);
         core.changes(waiting);
 
         assertThat(sink.of(0)).containsExactly("2+a");
@@ -171,11 +171,11 @@ class WatchCoreTest {
         core.progress(stream, 0);
         core.tick(1);
         core.tick(TimeUnit.SECONDS.toNanos(20));
-        assertThat(sink.answers).hasSize(3);
+        assertThat(sink.responses).hasSize(3);
 
         core.changes(waiting);
         core.progress(stream, 0);
-        assertThat(sink.answers.get(3).revision()).isEqualTo(2);
+        assertThat(sink.responses.get(3).revision()).isEqualTo(2);
     }
 
     @Test
@@ -223,16 +223,16 @@ class WatchCoreTest {
         core.create(stream, watch("a").setProgressNotify(true).build());
         core.tick(1);
         core.tick(TimeUnit.SECONDS.toNanos(9));
-        assertThat(sink.answers).hasSize(1);
+        assertThat(sink.responses).hasSize(1);
         core.tick(TimeUnit.SECONDS.toNanos(11) + 10);
-        assertThat(sink.answers).hasSize(2);
+        assertThat(sink.responses).hasSize(2);
         assertThat(sink.last())
                 .isEqualTo(WatchResponse.newBuilder().setWatchId(0).build());
 
         happen("a");
         core.tick(TimeUnit.SECONDS.toNanos(22));
         core.tick(TimeUnit.SECONDS.toNanos(30));
-        assertThat(sink.answers).hasSize(3);
+        assertThat(sink.responses).hasSize(3);
     }
 
     /** kine #238: a watch from a compacted revision got events first, and then the error. */
@@ -247,8 +247,8 @@ class WatchCoreTest {
         catchUp();
         catchUp();
 
-        assertThat(sink.answers.get(0).response().getCreated()).isTrue();
-        RecordingSink.Answer end = sink.answers.get(2);
+        assertThat(sink.responses.get(0).response().getCreated()).isTrue();
+        RecordingSink.Response end = sink.responses.get(2);
         assertThat(end.response())
                 .isEqualTo(WatchResponse.newBuilder()
                         .setWatchId(0)
@@ -278,7 +278,7 @@ class WatchCoreTest {
 
         assertThat(sink.of(0)).containsExactly("2+a", "3+a", "4+a");
         assertThat(core.unsynced()).isZero();
-        assertThat(sink.answers).allMatch(answer -> answer.response().getEventsCount() <= 1);
+        assertThat(sink.responses).allMatch(response -> response.response().getEventsCount() <= 1);
     }
 
     /** Without the buffer of recent changes, a watcher could never catch up with a busy store. */
@@ -299,7 +299,7 @@ class WatchCoreTest {
     }
 
     @Test
-    void answerToAnotherCore_isNotHeard() {
+    void responseToAnotherCore_isNotHeard() {
         happen("a");
         core.create(stream, watch("a").setStartRevision(2).build());
         CatchUpRead.Found found = core.nextCatchUp().read(history, LIMITS.history());
@@ -315,7 +315,7 @@ class WatchCoreTest {
         core.create(stream, watch("a").build());
         history.batch(List.of(List.of("a")));
         happen("a");
-        assertThat(sink.answers).hasSize(1);
+        assertThat(sink.responses).hasSize(1);
 
         catchUp();
 
@@ -357,9 +357,9 @@ class WatchCoreTest {
 
         core.changes(large(2, "a", "b", "c"));
 
-        List<WatchResponse> first = sink.answers.stream()
-                .map(RecordingSink.Answer::response)
-                .filter(answer -> answer.getWatchId() == 0 && !answer.getCreated())
+        List<WatchResponse> first = sink.responses.stream()
+                .map(RecordingSink.Response::response)
+                .filter(response -> response.getWatchId() == 0 && !response.getCreated())
                 .toList();
         assertThat(first).extracting(WatchResponse::getFragment).containsExactly(true, true, false);
         assertThat(first).extracting(WatchResponse::getEventsCount).containsExactly(1, 1, 1);
@@ -377,13 +377,13 @@ class WatchCoreTest {
                 stream, watch("a").setRangeEnd(bytes("z")).setStartRevision(2).build());
         catchUp();
 
-        assertThat(sink.answers)
-                .filteredOn(answer -> !answer.response().getCreated())
-                .extracting(answer -> "watch %d: %d at %d"
+        assertThat(sink.responses)
+                .filteredOn(response -> !response.response().getCreated())
+                .extracting(response -> "watch %d: %d at %d"
                         .formatted(
-                                answer.response().getWatchId(),
-                                answer.response().getEventsCount(),
-                                answer.revision()))
+                                response.response().getWatchId(),
+                                response.response().getEventsCount(),
+                                response.revision()))
                 .containsExactly(
                         "watch 0: 1 at 2", "watch 0: 2 at 3", "watch 0: 1 at 4", "watch 1: 4 at 4", "watch 2: 4 at 4");
     }
@@ -396,7 +396,7 @@ class WatchCoreTest {
         core.cancel(stream, 0);
         happen("a");
 
-        assertThat(sink.answers).hasSize(2);
+        assertThat(sink.responses).hasSize(2);
         assertThat(sink.last())
                 .isEqualTo(WatchResponse.newBuilder()
                         .setWatchId(0)
@@ -412,7 +412,7 @@ class WatchCoreTest {
         happen("-a");
         happen("a");
 
-        assertThat(sink.answers).hasSize(2);
+        assertThat(sink.responses).hasSize(2);
         assertThat(sink.of(0)).containsExactly("3+a");
     }
 

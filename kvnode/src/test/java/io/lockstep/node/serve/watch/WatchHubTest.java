@@ -32,8 +32,8 @@ class WatchHubTest {
                 }
 
                 @Override
-                public void send(WatchResponse.Builder answer, long revision) {
-                    answer.getEventsList()
+                public void send(WatchResponse.Builder response, long revision) {
+                    response.getEventsList()
                             .forEach(event -> received.complete(event.getKv().getKey()));
                 }
 

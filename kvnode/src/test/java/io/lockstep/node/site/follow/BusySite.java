@@ -68,7 +68,7 @@ final class BusySite implements LocalStandbyNode {
 
     @Override
     public CompletableFuture<SourceHeadRevision> verify(SourceClient source) {
-        return source.head(SourceClient.ANSWER_TIMEOUT);
+        return source.head(SourceClient.RESPONSE_TIMEOUT);
     }
 
     @Override

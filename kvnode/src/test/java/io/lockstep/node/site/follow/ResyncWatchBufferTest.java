@@ -21,18 +21,18 @@ class ResyncWatchBufferTest {
     private final Received follower = new Received();
 
     private static final class Received implements SourceWatch.Listener {
-        final List<WatchResponse> answers = new ArrayList<>();
+        final List<WatchResponse> responses = new ArrayList<>();
 
         @Override
-        public void onAnswer(SourceWatch from, WatchResponse answer) {
-            answers.add(answer);
+        public void onResponse(SourceWatch from, WatchResponse response) {
+            responses.add(response);
         }
 
         @Override
         public void onEnd(Status status) {}
     }
 
-    private static WatchResponse answer(int revision, int bytes) {
+    private static WatchResponse response(int revision, int bytes) {
         KeyValue key = KeyValue.newBuilder()
                 .setModRevision(revision)
                 .setValue(ByteString.copyFrom(new byte[bytes]))
@@ -43,43 +43,43 @@ class ResyncWatchBufferTest {
     }
 
     @Test
-    void answersDuringTheCopy_reachTheFollowerOneByOne_thenThoseAfterIt() {
+    void responsesDuringTheCopy_reachTheFollowerOneByOne_thenThoseAfterIt() {
         resyncBuffer.setWatch(watch);
-        resyncBuffer.onAnswer(watch, answer(8, 1));
-        resyncBuffer.onAnswer(watch, answer(9, 1));
+        resyncBuffer.onResponse(watch, response(8, 1));
+        resyncBuffer.onResponse(watch, response(9, 1));
 
         assertThat(resyncBuffer.continueFor(follower, REVISION)).isSameAs(watch);
-        assertThat(follower.answers).containsExactly(answer(8, 1));
+        assertThat(follower.responses).containsExactly(response(8, 1));
         resyncBuffer.next();
         resyncBuffer.next();
-        assertThat(follower.answers).containsExactly(answer(8, 1), answer(9, 1));
-        resyncBuffer.onAnswer(watch, answer(10, 1));
-        resyncBuffer.onAnswer(watch, answer(11, 1));
-        assertThat(follower.answers).as("only when it asks for more").hasSize(3);
+        assertThat(follower.responses).containsExactly(response(8, 1), response(9, 1));
+        resyncBuffer.onResponse(watch, response(10, 1));
+        resyncBuffer.onResponse(watch, response(11, 1));
+        assertThat(follower.responses).as("only when it asks for more").hasSize(3);
     }
 
     @Test
     void moreThanMemoryHolds_endsTheWatch() {
         resyncBuffer.setWatch(watch);
-        resyncBuffer.onAnswer(watch, answer(8, 1 << 20));
-        resyncBuffer.onAnswer(watch, answer(9, (int) ResyncWatchBuffer.MAX_BYTES));
+        resyncBuffer.onResponse(watch, response(8, 1 << 20));
+        resyncBuffer.onResponse(watch, response(9, (int) ResyncWatchBuffer.MAX_BYTES));
         assertThat(resyncBuffer.continueFor(follower, REVISION)).isNull();
     }
 
     @Test
     void siteAtAnotherRevision_doesNotContinue() {
         resyncBuffer.setWatch(watch);
-        resyncBuffer.onAnswer(watch, answer(8, 1));
+        resyncBuffer.onResponse(watch, response(8, 1));
         assertThat(resyncBuffer.continueFor(follower, REVISION + 1)).isNull();
-        assertThat(follower.answers).isEmpty();
+        assertThat(follower.responses).isEmpty();
     }
 
     @Test
     void tinyEvents_countWithTheirHeap() {
         resyncBuffer.setWatch(watch);
         List<Event> events = Collections.nCopies(
-                (int) ResyncWatchBuffer.MAX_BYTES / 100, answer(8, 0).getEvents(0));
-        resyncBuffer.onAnswer(
+                (int) ResyncWatchBuffer.MAX_BYTES / 100, response(8, 0).getEvents(0));
+        resyncBuffer.onResponse(
                 watch, WatchResponse.newBuilder().addAllEvents(events).build());
         assertThat(resyncBuffer.continueFor(follower, REVISION)).isNull();
     }

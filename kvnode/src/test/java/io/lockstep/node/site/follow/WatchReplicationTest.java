@@ -35,7 +35,7 @@ class WatchReplicationTest {
     void awaitTimeline() {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
-                .until(() -> client.head(SourceClient.ANSWER_TIMEOUT).get().timeline() != 0);
+                .until(() -> client.head(SourceClient.RESPONSE_TIMEOUT).get().timeline() != 0);
     }
 
     @AfterEach

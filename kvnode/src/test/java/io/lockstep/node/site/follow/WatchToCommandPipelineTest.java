@@ -29,12 +29,12 @@ class WatchToCommandPipelineTest {
                 .build();
     }
 
-    private static WatchResponse answer(Event... events) {
+    private static WatchResponse response(Event... events) {
         return WatchResponse.newBuilder().addAllEvents(List.of(events)).build();
     }
 
     private static WatchResponse fragment(Event... events) {
-        return answer(events).toBuilder().setFragment(true).build();
+        return response(events).toBuilder().setFragment(true).build();
     }
 
     private static List<String> keys(Follow command) {
@@ -44,8 +44,8 @@ class WatchToCommandPipelineTest {
     }
 
     @Test
-    void answerWithManyRevisions_becomesOneCommandForEach() {
-        pipeline.onAnswer(answer(event(11, "a"), event(11, "b"), event(12, "a")));
+    void responseWithManyRevisions_becomesOneCommandForEach() {
+        pipeline.onResponse(response(event(11, "a"), event(11, "b"), event(12, "a")));
 
         List<Follow> commands = pipeline.takeCommands();
         assertThat(commands).extracting(Follow::getPreviousRevision).containsExactly(10L, 11L);
@@ -57,11 +57,11 @@ class WatchToCommandPipelineTest {
 
     @Test
     void revisionInFragments_isProposedOnceAllOfItIsHere() {
-        pipeline.onAnswer(fragment(event(11, "a")));
-        pipeline.onAnswer(fragment(event(11, "b")));
+        pipeline.onResponse(fragment(event(11, "a")));
+        pipeline.onResponse(fragment(event(11, "b")));
         assertThat(pipeline.takeCommands()).isEmpty();
 
-        pipeline.onAnswer(answer(event(11, "c"), event(12, "d")));
+        pipeline.onResponse(response(event(11, "c"), event(12, "d")));
         assertThat(pipeline.takeCommands())
                 .extracting(WatchToCommandPipelineTest::keys)
                 .containsExactly(List.of("a", "b", "c"), List.of("d"));
@@ -69,7 +69,7 @@ class WatchToCommandPipelineTest {
 
     @Test
     void skippedRevision_endsTheFeedAfterWhatCameBefore() {
-        pipeline.onAnswer(answer(event(11, "a"), event(13, "b")));
+        pipeline.onResponse(response(event(11, "a"), event(13, "b")));
 
         assertThat(pipeline.takeCommands())
                 .extracting(Follow::getPreviousRevision)
@@ -81,17 +81,17 @@ class WatchToCommandPipelineTest {
     }
 
     @Test
-    void revisionThatContinuesInAnAnswerOfItsOwn_isNotTakenForComplete() {
-        pipeline.onAnswer(answer(event(11, "a")));
-        pipeline.onAnswer(answer(event(11, "b")));
+    void revisionThatContinuesInAResponseOfItsOwn_isNotTakenForComplete() {
+        pipeline.onResponse(response(event(11, "a")));
+        pipeline.onResponse(response(event(11, "b")));
 
         assertThat(pipeline.end()).contains(new End.OutOfOrder(12, 11));
     }
 
     @Test
     void compactedWatch_saysSoOnceAllBeforeIsApplied() {
-        pipeline.onAnswer(answer(event(11, "a")));
-        pipeline.onAnswer(WatchResponse.newBuilder()
+        pipeline.onResponse(response(event(11, "a")));
+        pipeline.onResponse(WatchResponse.newBuilder()
                 .setCanceled(true)
                 .setCompactRevision(50)
                 .build());
@@ -106,9 +106,9 @@ class WatchToCommandPipelineTest {
     @Test
     void revisionLargerThanACommand_isNotProposedInPart() {
         String longKey = "x".repeat(300);
-        pipeline.onAnswer(fragment(event(11, longKey)));
-        pipeline.onAnswer(fragment(event(11, longKey)));
-        pipeline.onAnswer(answer(event(11, "end"), event(12, "next")));
+        pipeline.onResponse(fragment(event(11, longKey)));
+        pipeline.onResponse(fragment(event(11, longKey)));
+        pipeline.onResponse(response(event(11, "end"), event(12, "next")));
 
         assertThat(pipeline.takeCommands()).isEmpty();
         assertThat(pipeline.isOver()).isTrue();
@@ -119,7 +119,7 @@ class WatchToCommandPipelineTest {
     void commandsInFlight_areBoundedInNumberAndBytes() {
         for (int revision = 11; revision <= 15; revision++) {
             assertThat(pipeline.wantsMore()).isTrue();
-            pipeline.onAnswer(answer(event(revision, "x".repeat(30))));
+            pipeline.onResponse(response(event(revision, "x".repeat(30))));
         }
         assertThat(pipeline.wantsMore()).isFalse();
         assertThat(pipeline.takeCommands()).hasSize(LIMITS.maxCommands());
@@ -132,7 +132,7 @@ class WatchToCommandPipelineTest {
 
     @Test
     void failedCommand_endsTheFeedOnceAllOutcomesAreKnown() {
-        pipeline.onAnswer(answer(event(11, "a"), event(12, "a"), event(13, "a"), event(14, "a")));
+        pipeline.onResponse(response(event(11, "a"), event(12, "a"), event(13, "a"), event(14, "a")));
         assertThat(pipeline.takeCommands()).hasSize(3);
         pipeline.onOutcome(true);
         pipeline.onOutcome(false);
@@ -144,10 +144,10 @@ class WatchToCommandPipelineTest {
         assertThat(pipeline.end()).isEmpty();
     }
 
-    /** A standby that starts again after each lost command, and a source whose answers are cut anywhere. */
+    /** A standby that starts again after each lost command, and a source whose responses are cut anywhere. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void anyAnswersAndAnyLostCommands_giveTheSourcesRevisionsInOrder(long seed) {
+    void anyResponsesAndAnyLostCommands_giveTheSourcesRevisionsInOrder(long seed) {
         Random random = new Random(seed);
         List<List<Event>> source = new ArrayList<>();
         for (int revision = 1; revision <= 200; revision++) {
@@ -176,7 +176,7 @@ class WatchToCommandPipelineTest {
                         && rest.get(next.size()).getKv().getModRevision()
                                 == next.get(next.size() - 1).getKv().getModRevision();
                 Event[] events = next.toArray(Event[]::new);
-                pipeline.onAnswer(cut ? fragment(events) : answer(events));
+                pipeline.onResponse(cut ? fragment(events) : response(events));
                 next.clear();
             }
             log.addAll(pipeline.takeCommands());
@@ -193,7 +193,7 @@ class WatchToCommandPipelineTest {
 
     @Test
     void siteThatIsTooBusy_getsTheRefusedCommandsAgain() {
-        pipeline.onAnswer(answer(event(11, "a"), event(12, "b"), event(13, "c")));
+        pipeline.onResponse(response(event(11, "a"), event(12, "b"), event(13, "c")));
         List<Follow> first = pipeline.takeCommands();
         pipeline.onRefusal(); // 12
         pipeline.proposeAgain();
@@ -213,10 +213,10 @@ class WatchToCommandPipelineTest {
     void tinyEvents_countWithTheirHeap() {
         WatchToCommandPipeline small =
                 new WatchToCommandPipeline(new WatchToCommandPipeline.Limits(3, 300, 500, 500), 7, 10);
-        small.onAnswer(answer(event(11, "a"), event(11, "b")));
+        small.onResponse(response(event(11, "a"), event(11, "b")));
         assertThat(small.wantsMore()).isFalse();
 
-        small.onAnswer(answer(event(12, "a"), event(12, "b"), event(12, "c")));
+        small.onResponse(response(event(12, "a"), event(12, "b"), event(12, "c")));
         assertThat(small.end()).contains(new WatchToCommandPipeline.End.TooLarge(12));
     }
 }

@@ -55,7 +55,7 @@ final class SimulatedMachines {
         return from.runs && to.runs && !cuts.contains(from.address + ">" + to.address);
     }
 
-    SiteProbeResult look(SimulatedStore from, Site site) {
+    SiteProbeResult probe(SimulatedStore from, Site site) {
         SimulatedStore other = at(site);
         if (!reaches(from, other)) {
             return new SiteProbeResult(SiteProbeResult.Reachability.SILENT, null, "no answer in time");
@@ -125,7 +125,7 @@ final class SimulatedMachines {
                 continue;
             }
             SiteState here = store.state();
-            store.fence.onAnswer(here, other.state(), nanos());
+            store.fence.onResponse(here, other.state(), nanos());
             switch (CompetingLeaderRules.verdict(here, listed, other.state())) {
                 case NONE, REPORT -> {}
                 case FORGET -> propose(store, CompetingLeaderRules.forget(here, listed), false);
@@ -190,11 +190,11 @@ final class SimulatedMachines {
 
     OperatorAdvice advice(SimulatedStore store) {
         SiteState here = store.state();
-        SiteProbeResult look = look(store, store.record.getSource());
-        List<SiteProbeResult> others = NextSourceSelector.candidates(here, look).stream()
-                .map(site -> look(store, site))
+        SiteProbeResult probe = probe(store, store.record.getSource());
+        List<SiteProbeResult> others = NextSourceSelector.candidates(here, probe).stream()
+                .map(site -> probe(store, site))
                 .toList();
-        return new OperatorAdvice(here, look, others, store.heardRevision);
+        return new OperatorAdvice(here, probe, others, store.heardRevision);
     }
 
     String stall(SimulatedStore store) {
@@ -231,26 +231,26 @@ final class SimulatedMachines {
                 && verify(store, mayBeLate) != null
                 && !source.record().getStandbysList().contains(here.site())
                 && (store.leaseMillis == 0
-                        || SiteLeaseFence.objection(source, look(at(source.site()), here.site()))
+                        || SiteLeaseFence.objection(source, probe(at(source.site()), here.site()))
                                 .isEmpty())) {
             propose(at(source.site()), source.change().setStandby(here.site()).build(), mayBeLate);
         }
     }
 
-    List<SiteProbeResult> lookAtOthers(SimulatedStore store) {
+    List<SiteProbeResult> probeOthers(SimulatedStore store) {
         return SiteRecords.sitesKnownTo(store.record).stream()
-                .map(site -> look(store, site))
+                .map(site -> probe(store, site))
                 .toList();
     }
 
     /** As {@code StandbyPromotion}. */
-    void finishPromotion(SimulatedStore store, SiteProbeResult look) {
+    void finishPromotion(SimulatedStore store, SiteProbeResult probe) {
         long waitedNanos = TimeUnit.MILLISECONDS.toNanos(nowMillis - store.promotingMillis);
         if (!store.record.getPromoting() || waitedNanos >= SiteLeaseFence.waitNanos(store.record)) {
             store.undoCopy();
-            List<SiteProbeResult> looks =
-                    Stream.concat(Stream.of(look), lookAtOthers(store).stream()).toList();
-            store.apply(PromotionRules.promote(store.state(), looks, fresh()), nowMillis);
+            List<SiteProbeResult> probes =
+                    Stream.concat(Stream.of(probe), probeOthers(store).stream()).toList();
+            store.apply(PromotionRules.promote(store.state(), probes, fresh()), nowMillis);
         }
     }
 
@@ -260,17 +260,17 @@ final class SimulatedMachines {
      */
     private @Nullable SimulatedStore verify(SimulatedStore store, boolean mayBeLate) {
         SiteState here = store.state();
-        SiteProbeResult look = look(store, store.record.getSource());
-        SiteState source = look.site();
+        SiteProbeResult probe = probe(store, store.record.getSource());
+        SiteState source = probe.site();
         if (source == null) {
             return null;
         }
         SimulatedStore other = at(source.site());
-        Step step = SourceHistoryRules.check(here, source, look.serves());
+        Step step = SourceHistoryRules.check(here, source, probe.serves());
         if (step instanceof Step.Proceed
                 && !store.record.getCopyFirst()
                 && here.relationTo(source).kind() == SiteHistoryRelation.Kind.UNKNOWN) {
-            step = SourceHistoryRules.check(here, source, look.serves(), sample(store, other));
+            step = SourceHistoryRules.check(here, source, probe.serves(), sample(store, other));
         }
         if (step instanceof Step.UndoCopy) {
             store.undoCopy();

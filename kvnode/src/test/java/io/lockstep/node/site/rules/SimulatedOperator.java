@@ -63,7 +63,7 @@ final class SimulatedOperator {
     }
 
     private void request(SimulatedStore store, SimulatedStore source, FollowSiteRequest.Builder request) {
-        SiteState seen = machines.look(store, site(source.address)).site();
+        SiteState seen = machines.probe(store, site(source.address)).site();
         if (seen == null) {
             throw RemoteSiteDescriptions.refusal("no answer");
         }
@@ -97,16 +97,16 @@ final class SimulatedOperator {
         if (store.leads()) {
             throw RemoteSiteDescriptions.refusal("it leads already");
         }
-        SiteProbeResult look = machines.look(store, store.record.getSource());
+        SiteProbeResult probe = machines.probe(store, store.record.getSource());
         if (!force && !store.record.getPromoting()) {
-            PromotionRules.objection(store.state(), look, store.heardRevision)
-                    .or(() -> PromotionRules.objection(store.state(), machines.lookAtOthers(store)))
+            PromotionRules.objection(store.state(), probe, store.heardRevision)
+                    .or(() -> PromotionRules.objection(store.state(), machines.probeOthers(store)))
                     .ifPresent(why -> {
                         throw RemoteSiteDescriptions.refusal(why);
                     });
         }
         apply(store, PromotionRules.stopConfirming(store.state()));
-        machines.finishPromotion(store, look);
+        machines.finishPromotion(store, probe);
     }
 
     void detach(SimulatedStore store) {

@@ -14,30 +14,31 @@ class LinkFailureClassifierTest {
     private static final Peer PEER =
             Peer.newBuilder().setSite("b").addEndpoints("http://b:2379").build();
 
-    private static LinkFailure ofAnswer(KvException answer) {
-        Status status = ErrorMapping.toStatus(answer, "Pull");
+    private static LinkFailure ofResponse(KvException response) {
+        Status status = ErrorMapping.toStatus(response, "Pull");
         return LinkFailureClassifier.ofPull(PEER, new CompletionException(status.asRuntimeException()));
     }
 
     @Test
     void pull_atAPeerThatIsBusyOrWithoutALeader_doesNotStopTheLink() {
-        assertThat(ofAnswer(new KvException.Failed(KvError.TOO_MANY_REQUESTS)).stops())
+        assertThat(ofResponse(new KvException.Failed(KvError.TOO_MANY_REQUESTS)).stops())
                 .isFalse();
-        assertThat(ofAnswer(new KvException.Failed(KvError.NO_LEADER)))
+        assertThat(ofResponse(new KvException.Failed(KvError.NO_LEADER)))
                 .isEqualTo(new LinkFailure(
                         LinkFailure.Kind.PASSING, "site b does not answer at http://b:2379: etcdserver: no leader"));
     }
 
     @Test
     void pull_atASupersededOrCorruptPeer_stopsTheLink() {
-        assertThat(ofAnswer(new KvException.Failed(KvError.SITE_SUPERSEDED)).stops())
+        assertThat(ofResponse(new KvException.Failed(KvError.SITE_SUPERSEDED)).stops())
                 .isTrue();
-        assertThat(ofAnswer(new KvException.Rejected(KvError.CORRUPT)).stops()).isTrue();
+        assertThat(ofResponse(new KvException.Rejected(KvError.CORRUPT)).stops())
+                .isTrue();
     }
 
     @Test
     void refusal_withALineBreak_staysOneLine() {
-        assertThat(ofAnswer(new KvException.Rejected(KvError.SHARE_REFUSED, "one\ntwo")))
+        assertThat(ofResponse(new KvException.Rejected(KvError.SHARE_REFUSED, "one\ntwo")))
                 .isEqualTo(new LinkFailure(LinkFailure.Kind.REFUSED, "site b refuses the link: one\\ntwo"));
     }
 

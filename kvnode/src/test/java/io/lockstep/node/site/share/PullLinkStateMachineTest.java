@@ -73,7 +73,7 @@ class PullLinkStateMachineTest {
                 .setReceiver(Peer.newBuilder().setSite("a").setOrigin(1));
     }
 
-    /** Returns the page that the core wants proposed after this answer. */
+    /** Returns the page that the core wants proposed after this response. */
     private Optional<Page> answer(Page.Builder page) {
         stateMachine.onPage(page.build(), nanos());
         return stateMachine.nextMerge(nanos(), millis);
@@ -335,7 +335,7 @@ class PullLinkStateMachineTest {
     }
 
     @Test
-    void bound_askedOfAnotherMember_growsByTheTimeOfTheAnswer() {
+    void bound_askedOfAnotherMember_growsByTheTimeOfTheResponse() {
         PeerLink link = PeerLink.newBuilder().setBehindMillis(400).build();
 
         assertThat(LinkStatusSnapshot.aged(link, 7).getBehindMillis()).isEqualTo(407);

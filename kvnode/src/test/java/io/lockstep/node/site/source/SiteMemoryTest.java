@@ -21,6 +21,6 @@ final class SiteMemoryTest {
 
         assertThat(memory.revisionBytes())
                 .isGreaterThan((8L << 20) / tiny.getSerializedSize() * SiteMemory.sizeOf(tiny));
-        assertThat(memory.answerBytes()).as("the highest --max-request-bytes").isGreaterThan(65 << 20);
+        assertThat(memory.responseBytes()).as("the highest --max-request-bytes").isGreaterThan(65 << 20);
     }
 }

@@ -355,22 +355,21 @@ final class NaiveModel {
     private TxnResponse.Builder run(TxnRequest txn, Map<TxnRequest, Boolean> ways) {
         TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(ways.get(txn));
         for (RequestOp op : taken(txn, ways)) {
-            ResponseOp.Builder answer = ResponseOp.newBuilder();
+            ResponseOp.Builder step = ResponseOp.newBuilder();
             switch (op.getRequestCase()) {
                 case REQUEST_RANGE ->
-                    answer.setResponseRange(range(op.getRequestRange(), working, workingRevision()).toBuilder()
+                    step.setResponseRange(range(op.getRequestRange(), working, workingRevision()).toBuilder()
                             .setHeader(header()));
-                case REQUEST_PUT ->
-                    answer.setResponsePut(put(op.getRequestPut()).setHeader(header()));
+                case REQUEST_PUT -> step.setResponsePut(put(op.getRequestPut()).setHeader(header()));
                 case REQUEST_DELETE_RANGE -> {
                     DeleteRangeResponse.Builder deleted = delete(op.getRequestDeleteRange());
-                    answer.setResponseDeleteRange(deleted.setHeader(header()));
+                    step.setResponseDeleteRange(deleted.setHeader(header()));
                 }
                 case REQUEST_TXN ->
-                    answer.setResponseTxn(run(op.getRequestTxn(), ways).setHeader(ResponseHeader.getDefaultInstance()));
+                    step.setResponseTxn(run(op.getRequestTxn(), ways).setHeader(ResponseHeader.getDefaultInstance()));
                 case REQUEST_NOT_SET -> throw new Refused(KvError.KEY_NOT_FOUND);
             }
-            response.addResponses(answer);
+            response.addResponses(step);
         }
         return response;
     }

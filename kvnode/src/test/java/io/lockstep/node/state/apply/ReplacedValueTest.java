@@ -34,10 +34,10 @@ class ReplacedValueTest {
         }
 
         @Override
-        public void send(WatchResponse.Builder answer, long revision) {
+        public void send(WatchResponse.Builder response, long revision) {
             created.complete(null);
             released.join();
-            answer.getEventsList().forEach(event::complete);
+            response.getEventsList().forEach(event::complete);
         }
 
         @Override

@@ -285,13 +285,13 @@ class StandbySimulationTest {
         RangeRequest request =
                 random.range(revision).toBuilder().setRevision(revision).build();
         if (revision >= source.compactRevision()) {
-            RangeResponse expected = source.read(view -> answer(view, request));
-            RangeResponse found = standby.read(view -> answer(view, request));
+            RangeResponse expected = source.read(view -> response(view, request));
+            RangeResponse found = standby.read(view -> response(view, request));
             assertThat(found).as("%s", request).isEqualTo(expected);
         }
     }
 
-    private static RangeResponse answer(ReadView view, RangeRequest request) {
+    private static RangeResponse response(ReadView view, RangeRequest request) {
         return view.range(request).toResponse().build();
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The real state against the naive model: the same answers, errors and revisions for random commands; the same reads at
+ * The real state against the naive model: the same responses, errors and revisions for random commands; the same reads at
  * every revision; and no difference made by crashes at any flush point, replay, physical compaction or a change of state.
  * Other servers of etcd's API have put another revision into the header than the one that was read.
  */

@@ -54,7 +54,7 @@ final class StateHarness implements AutoCloseable {
     Runnable onLeaseEnded = () -> {};
 
     long nowNanos;
-    /** By how much the clock goes on with each look at it. */
+    /** How far the clock advances each time that it is read. */
     long nanosALook;
 
     private long counter;

@@ -61,7 +61,7 @@ import java.util.stream.Collectors;
  * restart                                 closes the state cleanly and opens it again
  * </pre>
  *
- * Answers show a key as {@code key=value (create mod version)}.
+ * Responses show a key as {@code key=value (create mod version)}.
  */
 final class Transcript {
     private final StateHarness first;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Plays the files in {@code transcripts}: a command, a line of dashes, the expected answer, an empty line. */
+/** Plays the files in {@code transcripts}: a command, a line of dashes, the expected response, an empty line. */
 class TranscriptTest {
     @TempDir
     Path temp;
@@ -30,7 +30,7 @@ class TranscriptTest {
                 "site-copy.txt",
                 "shares.txt"
             })
-    void transcript_givesTheAnswersItShows(String file) throws IOException {
+    void transcript_givesTheResponsesItShows(String file) throws IOException {
         String text = read(file);
         Transcript transcript = new Transcript(new StateHarness(temp.resolve("state")));
         StringBuilder played = new StringBuilder();

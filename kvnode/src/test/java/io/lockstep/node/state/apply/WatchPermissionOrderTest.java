@@ -42,8 +42,8 @@ class WatchPermissionOrderTest {
         }
 
         @Override
-        public void send(WatchResponse.Builder answer, long revision) {
-            responses.add(answer.build());
+        public void send(WatchResponse.Builder response, long revision) {
+            responses.add(response.build());
         }
 
         @Override

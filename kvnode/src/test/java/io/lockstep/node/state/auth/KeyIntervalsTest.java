@@ -66,19 +66,19 @@ class KeyIntervalsTest {
             keys.add(bytes("a/" + i));
             keys.add(bytes("c/" + i));
         }
-        AtomicInteger looks = new AtomicInteger();
+        AtomicInteger visits = new AtomicInteger();
         LeaseKeyLookup ofLease = (lease, from) -> {
-            looks.incrementAndGet();
+            visits.incrementAndGet();
             return keys.ceiling(from);
         };
 
         assertThat(intervals("a/..a0 b c/..c0").coverAll(7, ofLease)).isTrue();
-        assertThat(looks).hasValue(3);
+        assertThat(visits).hasValue(3);
 
         assertThat(intervals("a/..a0 c/..c/5").coverAll(7, ofLease)).isFalse();
         assertThat(intervals("c/..\0").coverAll(7, ofLease)).isFalse();
         assertThat(intervals("a..\0").coverAll(7, ofLease)).isTrue();
-        assertThat(looks.get()).isLessThan(12);
+        assertThat(visits.get()).isLessThan(12);
     }
 
     /** A signed comparison would put 0x80 before 0x7f. Other Java servers of etcd's API order their keys that way. */

@@ -3,6 +3,8 @@ package io.lockstep.node.state.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
@@ -12,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests counts at older revisions, and how many rows they read. */
+/** Tests counts and lists at older revisions, and how many rows they read. */
 class KeyCounterTest {
     private static final int KEYS = 5_000;
 
@@ -94,6 +97,19 @@ class KeyCounterTest {
                 .count(range(from, to), revision);
     }
 
+    private List<KeyValue> list(int from, int to, long revision) {
+        RowReader reader = new StepCounter();
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(key(from))
+                .setRangeEnd(key(to))
+                .setRevision(revision)
+                .build();
+        return new RangeExecutor(reader, writer.revisions(), writer.counts().in(reader), () -> {})
+                .execute(request, ResponseMemoryBudget.UNLIMITED).encodedKvs().stream()
+                        .map(StoredKeyValue::parse)
+                        .toList();
+    }
+
     private final class StepCounter implements RowReader {
         @Override
         public byte @Nullable [] get(ColumnFamily family, byte[] key) {
@@ -144,6 +160,22 @@ class KeyCounterTest {
     }
 
     @Test
+    void list_ofKeysThatWereOnlyRewrittenSince_skipsTheKeysThatWereDeletedBefore() {
+        delete(0, KEYS, 2);
+        put(2_000, 2_003);
+        long revision = writer.revisions().current();
+        for (int round = 0; round < 40; round++) {
+            put(2_001, 2_003);
+        }
+
+        assertThat(list(0, KEYS, revision)).extracting(KeyValue::getVersion).containsExactly(1L, 1L, 1L);
+        assertThat(list(0, KEYS, revision + 20))
+                .extracting(KeyValue::getVersion)
+                .containsExactly(1L, 21L, 21L);
+        assertThat(steps).isLessThan(20);
+    }
+
+    @Test
     void bulkDeletion_afterAPutInItsBatch_countsThatPut() {
         writer.put(key(KEYS), ByteString.EMPTY, 0, null);
         writer.commitCommand();
@@ -156,7 +188,7 @@ class KeyCounterTest {
     }
 
     @Test
-    void count_afterAnyChangesAndRestarts_isThatOfItsRevision() {
+    void countAndList_afterAnyChangesAndRestarts_areThoseOfTheirRevision() {
         Random random = new Random(1);
         Map<Long, BitSet> past = new HashMap<>();
         for (int round = 1; round <= 40; round++) {
@@ -175,7 +207,8 @@ class KeyCounterTest {
             int to = start + 1 + random.nextInt(KEYS);
             past.forEach((revision, keys) -> assertThat(count(from, to, revision))
                     .as("keys from %d to %d at revision %d", from, to, revision)
-                    .isEqualTo(keys.get(from, to).cardinality()));
+                    .isEqualTo(keys.get(from, to).cardinality())
+                    .isEqualTo(list(from, to, revision).size()));
         }
     }
 }

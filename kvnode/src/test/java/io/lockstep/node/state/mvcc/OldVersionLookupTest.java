@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.state.mvcc.RevisionBounds.PastRevision;
 import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.RowReader;
@@ -62,8 +63,8 @@ class OldVersionLookupTest {
             byte[] found = OldVersionLookup.at(counting(gets), key, new PastRevision(revision, false));
             assertThat(StoredKeyValue.of(found).modRevision()).isEqualTo(revision);
             assertThat(gets.get()).isLessThanOrEqualTo(1 + HistoryRow.VERSIONS_A_LANDMARK);
-            try (HistoricalScan scan =
-                    new HistoricalScan(store.batch, allKeys, new PastRevision(revision, false), ALLOWED)) {
+            try (HistoricalScan scan = new HistoricalScan(
+                    store.batch, allKeys, new PastRevision(revision, false), revision % 2 == 0, ALLOWED)) {
                 assertThat(scan.advance()).isTrue();
                 assertThat(scan.encoded()).isEqualTo(found);
                 assertThat(scan.advance()).isFalse();
@@ -91,7 +92,8 @@ class OldVersionLookupTest {
         Runnable notAllowed = () -> {
             throw new IllegalStateException("enough");
         };
-        try (HistoricalScan scan = new HistoricalScan(store.batch, allKeys, new PastRevision(1, false), notAllowed)) {
+        try (HistoricalScan scan =
+                new HistoricalScan(store.batch, allKeys, new PastRevision(1, false), false, notAllowed)) {
             assertThatThrownBy(scan::advance).hasMessage("enough");
         }
     }

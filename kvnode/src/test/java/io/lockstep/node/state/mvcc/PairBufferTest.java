@@ -29,7 +29,7 @@ class PairBufferTest {
     @ParameterizedTest
     @ValueSource(ints = {7, 127, 4_096, 128 << 10})
     @Tag("full")
-    void copy_ofAnySizesLimitAndRevision_hasTheBytesOfTheUsualAnswer(int bufferBytes) {
+    void copy_ofAnySizesLimitAndRevision_hasTheBytesOfTheUsualResponse(int bufferBytes) {
         Random random = new Random(bufferBytes);
         try (WrittenStore store = new WrittenStore(temp)) {
             store.writer.storeLargeValuesApart();

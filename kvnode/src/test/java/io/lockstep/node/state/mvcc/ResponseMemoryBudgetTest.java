@@ -84,14 +84,14 @@ class ResponseMemoryBudgetTest {
     }
 
     @Test
-    void ranges_ofOneAnswer_shareWhatThereIs() {
+    void ranges_ofOneResponse_shareWhatThereIs() {
         ResponseMemoryBudget budget = budget(3 * KEYS * VALUE_BYTES / 2, new AtomicLong());
         assertThat(ranges.execute(all().build(), budget).encodedKvs()).hasSize(KEYS);
         assertThatThrownBy(() -> ranges.execute(all().build(), budget)).isInstanceOf(KvException.Rejected.class);
     }
 
     @Test
-    void answers_thatAreMadeAtTheSameTime_shareWhatThereIs() {
+    void responses_thatAreMadeAtTheSameTime_shareWhatThereIs() {
         AtomicLong taken = new AtomicLong();
         long most = 3 * KEYS * VALUE_BYTES / 2;
         try (ResponseMemoryBudget first = budget(most, taken)) {
@@ -107,7 +107,7 @@ class ResponseMemoryBudgetTest {
     }
 
     @Test
-    void answer_justAboveTheShortOnes_reservesAtMostTwiceItsSize() {
+    void response_justAboveTheShortOnes_reservesAtMostTwiceItsSize() {
         AtomicLong taken = new AtomicLong();
 
         ranges.execute(all().setLimit(14).build(), budget(1 << 30, taken));
@@ -116,7 +116,7 @@ class ResponseMemoryBudgetTest {
     }
 
     @Test
-    void shortAnswersOfWrites_shareTheirLimitWithUnreadAnswers() {
+    void shortResponsesOfWrites_shareTheirLimitWithUnreadResponses() {
         long unread = Runtime.getRuntime().maxMemory() / 4;
         List<ResponseMemoryBudget> held = new ArrayList<>();
         ResponseMemoryBudget.unread(unread);
@@ -148,7 +148,7 @@ class ResponseMemoryBudgetTest {
     }
 
     @Test
-    void answersThatClientsDoNotTake_leaveNoRoomForMore() {
+    void responsesThatClientsDoNotTake_leaveNoRoomForMore() {
         AtomicLong taken = new AtomicLong();
         long most = 2 * KEYS * VALUE_BYTES;
         ResponseMemoryBudget.unread(most + 1);

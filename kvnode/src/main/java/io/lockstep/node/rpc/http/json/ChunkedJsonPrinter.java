@@ -14,7 +14,7 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a long answer to JSON piece by piece, with the same result as {@link GatewayJson#print} for the whole
+ * Converts a long response to JSON piece by piece, with the same result as {@link GatewayJson#print} for the whole
  * message. Short messages are printed by that method. Long ones are traversed field by field, which relies on their
  * fields being serialised in the order of their numbers. Only one thread may call at a time.
  */
@@ -48,7 +48,7 @@ public final class ChunkedJsonPrinter {
     private final StringBuilder text = new StringBuilder("{");
 
     /**
-     * @param strict whether to apply {@link ExtensionFieldFilter}; in a long answer, only headers have extension fields
+     * @param strict whether to apply {@link ExtensionFieldFilter}; in a long response, only headers have extension fields
      */
     public ChunkedJsonPrinter(SpilledResponse response, Message prototype, boolean strict) {
         this.strict = strict;

@@ -37,7 +37,7 @@ public final class ExtensionFieldFilter {
      * Returns the message without Lockstep's fields, also in nested messages such as the headers within a transaction.
      */
     public static Message without(Message message) {
-        // These types make up most of a long answer, and have none of Lockstep's fields.
+        // These types make up most of a long response, and have none of Lockstep's fields.
         if (message instanceof KeyValue || message instanceof Event) {
             return message;
         }

@@ -53,9 +53,9 @@ public final class GatewayJson {
         return built;
     }
 
-    public static String print(MessageOrBuilder answer) {
+    public static String print(MessageOrBuilder response) {
         try {
-            return PRINTER.print(answer);
+            return PRINTER.print(response);
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
         }

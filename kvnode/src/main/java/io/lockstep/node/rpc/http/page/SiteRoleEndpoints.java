@@ -78,10 +78,10 @@ final class SiteRoleEndpoints {
     private CompletableFuture<HttpEndpointResponse> inRole(Role role, Supplier<CompletableFuture<?>> read) {
         String known = services.status().isCatchingUp() ? KvError.CATCHING_UP.text() : whyNot(role);
         if (!known.isEmpty()) {
-            return CompletableFuture.completedFuture(answer(known));
+            return CompletableFuture.completedFuture(response(known));
         }
         return read.get()
-                .handle((open, failure) -> answer(
+                .handle((open, failure) -> response(
                         failure == null
                                 ? whyNot(role)
                                 : String.valueOf(ErrorMapping.toStatus(failure, "health check")
@@ -96,7 +96,7 @@ final class SiteRoleEndpoints {
         return role == Role.LEADS ? "this site follows " + SiteRefusal.addresses(record) : "this site leads";
     }
 
-    private static HttpEndpointResponse answer(String whyNot) {
+    private static HttpEndpointResponse response(String whyNot) {
         return whyNot.isEmpty()
                 ? HttpEndpointResponse.text(HttpResponseStatus.OK, "ok\n")
                 : HttpEndpointResponse.text(HttpResponseStatus.SERVICE_UNAVAILABLE, whyNot + "\n");

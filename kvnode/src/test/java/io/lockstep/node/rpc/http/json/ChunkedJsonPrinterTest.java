@@ -40,7 +40,7 @@ class ChunkedJsonPrinterTest {
     /** Ranges in a transaction in a transaction, with values short enough to be printed at once and with ones that are not. */
     @ParameterizedTest(name = "strict: {0}")
     @ValueSource(booleans = {false, true})
-    void answer_inPieces_isTheTextOfTheWhole(boolean strict) throws Exception {
+    void response_inPieces_isTheTextOfTheWhole(boolean strict) throws Exception {
         for (int valueBytes : new int[] {0, 700, 90_000}) {
             try (StoredKeys keys = new StoredKeys(temp.resolve(Integer.toString(valueBytes)), 30, valueBytes)) {
                 ReadView view = keys.view();

@@ -143,20 +143,20 @@ final class AccessMatrixTest {
 
     private void check(Row row, String route, Attempt attempt) throws Exception {
         List<String> admitted = new ArrayList<>();
-        Map<String, String> answers = new LinkedHashMap<>();
+        Map<String, String> responses = new LinkedHashMap<>();
         for (String caller : CALLERS) {
-            String answer =
+            String response =
                     attempt.answer(tokens.get(caller), json(REQUESTS.getOrDefault(row.call() + row.variant(), "{}")));
-            answers.put(caller, answer);
-            assertThat(answer).doesNotContain(KvError.INVALID_AUTH_TOKEN.text());
-            if (answer.contains((caller.equals("nobody") ? KvError.USER_EMPTY : KvError.PERMISSION_DENIED).text())) {
+            responses.put(caller, response);
+            assertThat(response).doesNotContain(KvError.INVALID_AUTH_TOKEN.text());
+            if (response.contains((caller.equals("nobody") ? KvError.USER_EMPTY : KvError.PERMISSION_DENIED).text())) {
                 denials++;
             } else {
                 admitted.add(caller);
             }
         }
         softly.assertThat(String.join(" ", admitted))
-                .as("%s over %s: %s", row, route, answers)
+                .as("%s over %s: %s", row, route, responses)
                 .isEqualTo(WHO.get(row.who()));
         if (row.call().equals("Auth AuthDisable")) {
             enableAuth();

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Sends a request that is given as JSON, and returns the first answer or the error as text. A token may be null. */
+/** Sends a request that is given as JSON, and returns the first response or the error as text. A token may be null. */
 final class AnyTransportClient implements AutoCloseable {
     private final URI endpoint;
     private final ManagedChannel channel;
@@ -47,11 +47,11 @@ final class AnyTransportClient implements AutoCloseable {
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
-                    public void onMessage(R answer) {
-                        // Only these answers carry errors. A backup may contain the text of one.
+                    public void onMessage(R response) {
+                        // Only these responses carry errors. A backup may contain the text of one.
                         first.complete(
-                                answer instanceof BatchResponse || answer instanceof WatchResponse
-                                        ? answer.toString()
+                                response instanceof BatchResponse || response instanceof WatchResponse
+                                        ? response.toString()
                                         : "OK");
                     }
 

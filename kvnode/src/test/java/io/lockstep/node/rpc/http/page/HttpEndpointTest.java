@@ -121,10 +121,10 @@ class HttpEndpointTest {
     @Test
     void otherMethods_areNotAllowed() throws Exception {
         for (String path : List.of("/health", "/livez", "/readyz", "/version")) {
-            HttpResponse<String> answer = port.post(path, "x");
-            assertThat(answer.statusCode()).isEqualTo(405);
-            assertThat(answer.body()).isEqualTo("Method Not Allowed\n");
-            assertThat(answer.headers().firstValue("allow")).contains("GET");
+            HttpResponse<String> response = port.post(path, "x");
+            assertThat(response.statusCode()).isEqualTo(405);
+            assertThat(response.body()).isEqualTo("Method Not Allowed\n");
+            assertThat(response.headers().firstValue("allow")).contains("GET");
         }
         HttpResponse<String> head = port.send("HEAD", "/health", "");
         assertThat(head.statusCode()).isEqualTo(405);
@@ -201,12 +201,12 @@ class HttpEndpointTest {
     }
 
     private void scrapes(String accept, String type, String content) throws Exception {
-        HttpResponse<String> answer = port.send("GET", "/metrics", "", "Accept", accept);
-        assertThat(answer.statusCode()).as(accept).isEqualTo(200);
-        assertThat(answer.headers().firstValue("content-type").orElse(""))
+        HttpResponse<String> response = port.send("GET", "/metrics", "", "Accept", accept);
+        assertThat(response.statusCode()).as(accept).isEqualTo(200);
+        assertThat(response.headers().firstValue("content-type").orElse(""))
                 .as(accept)
                 .startsWith(type);
-        assertThat(answer.body()).as(accept).contains(content);
+        assertThat(response.body()).as(accept).contains(content);
     }
 
     @Test
@@ -222,10 +222,10 @@ class HttpEndpointTest {
         port.post("/v3/kv/put", "{\"key\":\"Zm9v\"}");
         port.post("/v3/kv/put", "{}");
 
-        HttpResponse<String> answer = port.get("/metrics");
+        HttpResponse<String> response = port.get("/metrics");
 
-        assertThat(answer.headers().firstValue("content-type").orElse("")).startsWith("text/plain; version=0.0.4");
-        assertThat(answer.body())
+        assertThat(response.headers().firstValue("content-type").orElse("")).startsWith("text/plain; version=0.0.4");
+        assertThat(response.body())
                 .contains("\netcd_server_has_leader 1.0\n")
                 .contains("\netcd_server_is_leader 1.0\n")
                 .contains("\netcd_server_leader_changes_seen_total 2.0\n")
@@ -243,8 +243,8 @@ class HttpEndpointTest {
     }
 
     private void answers(String path, int status, String body) throws Exception {
-        HttpResponse<String> answer = port.get(path);
-        assertThat(answer.body()).isEqualTo(body);
-        assertThat(answer.statusCode()).isEqualTo(status);
+        HttpResponse<String> response = port.get(path);
+        assertThat(response.body()).isEqualTo(body);
+        assertThat(response.statusCode()).isEqualTo(status);
     }
 }

@@ -131,9 +131,9 @@ class UnaryJsonGatewayTest {
         answers("nope", "{}", 404, "Not Found\n");
         answers("kv/range/", "{}", 404, "Not Found\n");
         for (String method : new String[] {"GET", "PUT", "DELETE"}) {
-            HttpResponse<String> answer = port.send(method, "/v3/kv/put", "");
-            assertThat(answer.body()).isEqualTo("Method Not Allowed\n");
-            assertThat(answer.statusCode()).isEqualTo(405);
+            HttpResponse<String> response = port.send(method, "/v3/kv/put", "");
+            assertThat(response.body()).isEqualTo("Method Not Allowed\n");
+            assertThat(response.statusCode()).isEqualTo(405);
         }
     }
 
@@ -142,9 +142,9 @@ class UnaryJsonGatewayTest {
         for (String body : new String[] {
             "{", "[]", "\"x\"", "{\"key\":\"!!\"}", "{\"key\":5}", "{\"key\":\"YQ==\",\"limit\":\"x\"}", "nonsense"
         }) {
-            HttpResponse<String> answer = post("kv/range", body);
-            assertThat(answer.statusCode()).as(body).isEqualTo(400);
-            assertThat(answer.body())
+            HttpResponse<String> response = post("kv/range", body);
+            assertThat(response.statusCode()).as(body).isEqualTo(400);
+            assertThat(response.body())
                     .startsWith("{\"error\":\"the body is not a RangeRequest in JSON: ")
                     .doesNotContain("Exception")
                     .doesNotContain("\\n");
@@ -165,9 +165,11 @@ class UnaryJsonGatewayTest {
             "{\"name\":\"ann\",\"password\":\"hunter2",
             "hunter2"
         }) {
-            HttpResponse<String> answer = post("auth/authenticate", body);
-            assertThat(answer.statusCode()).as(body).isEqualTo(400);
-            assertThat(answer.body()).startsWith("{\"error\":\"the body is not").doesNotContain("hunter2");
+            HttpResponse<String> response = post("auth/authenticate", body);
+            assertThat(response.statusCode()).as(body).isEqualTo(400);
+            assertThat(response.body())
+                    .startsWith("{\"error\":\"the body is not")
+                    .doesNotContain("hunter2");
         }
         answers(
                 "kv/txn",
@@ -237,10 +239,10 @@ class UnaryJsonGatewayTest {
     void message_largerThanGrpcTakes_isRefusedAsThere() throws Exception {
         String value = "A".repeat((2 << 20) / 3 * 4 + 8);
 
-        HttpResponse<String> answer = post("kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
+        HttpResponse<String> response = post("kv/put", "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}");
 
-        assertThat(answer.body()).contains("\"code\":8,\"message\":\"grpc: received message larger than max (");
-        assertThat(answer.statusCode()).isEqualTo(429);
+        assertThat(response.body()).contains("\"code\":8,\"message\":\"grpc: received message larger than max (");
+        assertThat(response.statusCode()).isEqualTo(429);
     }
 
     @Test
@@ -248,10 +250,10 @@ class UnaryJsonGatewayTest {
         port.node.leader = 0;
         String body = "{\"key\":\"YQ==\",\"serializable\":true}";
 
-        HttpResponse<String> answer = port.send("POST", "/v3/kv/range", body, "Grpc-Metadata-hasleader", "true");
+        HttpResponse<String> response = port.send("POST", "/v3/kv/range", body, "Grpc-Metadata-hasleader", "true");
 
-        assertThat(answer.body()).isEqualTo(error(14, "etcdserver: no leader"));
-        assertThat(answer.statusCode()).isEqualTo(503);
+        assertThat(response.body()).isEqualTo(error(14, "etcdserver: no leader"));
+        assertThat(response.statusCode()).isEqualTo(503);
         assertThat(post("kv/range", body).statusCode()).isEqualTo(200);
     }
 
@@ -274,8 +276,8 @@ class UnaryJsonGatewayTest {
     }
 
     private void answers(String path, String body, int status, String expected) throws Exception {
-        HttpResponse<String> answer = post(path, body);
-        assertThat(answer.body()).isEqualTo(expected);
-        assertThat(answer.statusCode()).isEqualTo(status);
+        HttpResponse<String> response = post(path, body);
+        assertThat(response.body()).isEqualTo(expected);
+        assertThat(response.statusCode()).isEqualTo(status);
     }
 }

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A {@link ClientLink} between real clients and a real member. */
 @Tag("full")
 @Timeout(300)
-final class LostAnswerTest {
+final class LostResponseTest {
     private static EmbeddedCluster cluster;
 
     private final List<ExecutedWrite> seen = new CopyOnWriteArrayList<>();
@@ -53,7 +53,7 @@ final class LostAnswerTest {
     void connect() throws IOException {
         Endpoint member = Endpoint.parse(cluster.endpoint(0));
         link = new ClientLink(List.of(new InetSocketAddress(member.host(), member.port())), 1);
-        link.holdAnswersFrom(write -> {
+        link.holdResponsesFrom(write -> {
             seen.add(write);
             return false;
         });
@@ -65,13 +65,13 @@ final class LostAnswerTest {
     }
 
     @Test
-    void write_whoseAnswerIsDropped_hasHappenedWithAnUnknownOutcome() throws Exception {
+    void write_whoseResponseIsDropped_hasHappenedWithAnUnknownOutcome() throws Exception {
         CompletableFuture<ExecutedWrite> held = new CompletableFuture<>();
-        link.holdAnswersFrom(held::complete);
+        link.holdResponsesFrom(held::complete);
         try (KvClient client = client(false)) {
             CompletableFuture<?> put = client.keys().async().put("paid", "1");
             held.get();
-            link.dropHeldAnswers();
+            link.dropHeldResponses();
 
             assertThatThrownBy(put::get).hasCauseInstanceOf(UnknownOutcome.class);
             assertThat(client.keys().get("paid")).contains("1");

@@ -5,9 +5,9 @@ import com.google.protobuf.TextFormat;
 import io.grpc.Status;
 
 /** What a server said to one request. */
-sealed interface Answer {
+sealed interface Response {
     /** A response. */
-    record Given(Message message) implements Answer {
+    record Given(Message message) implements Response {
         @Override
         public String toString() {
             return message.getDescriptorForType().getName() + " { "
@@ -16,7 +16,7 @@ sealed interface Answer {
     }
 
     /** An error, by what clients match. */
-    record Refused(Status.Code code, String text) implements Answer {
+    record Refused(Status.Code code, String text) implements Response {
         @Override
         public String toString() {
             return code + " \"" + text + "\"";

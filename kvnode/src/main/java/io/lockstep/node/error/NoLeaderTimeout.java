@@ -3,8 +3,7 @@ package io.lockstep.node.error;
 import java.time.Duration;
 
 /**
- * Decides how long a write or linearizable read waits for a leader before it fails with {@link KvError#NO_LEADER}. This
- * class is internal to the server, and not an API for new programs.
+ * Decides how long a write or linearizable read waits for a leader before it fails with {@link KvError#NO_LEADER}.
  *
  * <p>A call waits for half the time from its arrival to its deadline, so that its client can still try another member.
  * It waits at most 5 s plus two election timeouts, as in etcd. An election takes about one and a half election
@@ -13,14 +12,14 @@ import java.time.Duration;
  *
  * <p>The class reads no clock and is not thread-safe.
  */
-public final class LeaderPatience {
+public final class NoLeaderTimeout {
     private final long minNanos;
     private final long maxNanos;
     private boolean known;
     private long lostAtNanos;
 
     /** Creates an instance that knows no leader yet. */
-    public LeaderPatience(Duration electionTimeout, long nowNanos) {
+    public NoLeaderTimeout(Duration electionTimeout, long nowNanos) {
         this.minNanos = electionTimeout.multipliedBy(3).dividedBy(2).toNanos();
         this.maxNanos = electionTimeout.multipliedBy(2).plusSeconds(5).toNanos();
         this.lostAtNanos = nowNanos;

@@ -47,10 +47,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Answers many times as long as the memory that there is for one. */
-class LongAnswersTest {
+class LongResponsesTest {
     private static final int KEYS = 200;
     private static final int VALUE_BYTES = 40_000;
-    private static final int ANSWER_BYTES = KEYS * VALUE_BYTES;
+    private static final int RESPONSE_BYTES = KEYS * VALUE_BYTES;
     private static final int HELD_BYTES = 256 << 10;
 
     private static final RangeRequest ALL = RangeRequest.newBuilder()
@@ -76,13 +76,13 @@ class LongAnswersTest {
         keys.close();
     }
 
-    /** Room for one such answer at a time. */
+    /** Room for one such response at a time. */
     private void start(int maxWaiting, Duration timeout) throws IOException {
         FakeNode node = new FakeNode();
         spooler = new LargeResponseSpooler(
                 temp.resolve("answers"),
                 new LargeResponseSpooler.Limits(
-                        HELD_BYTES, maxWaiting, Duration.ofSeconds(20), timeout, ANSWER_BYTES * 3L / 2, 0),
+                        HELD_BYTES, maxWaiting, Duration.ofSeconds(20), timeout, RESPONSE_BYTES * 3L / 2, 0),
                 node.admission);
         node.views = keys::view;
         node.spooler = spooler;
@@ -117,8 +117,8 @@ class LongAnswersTest {
     @Test
     void range_whoseRequestComesAfterALaterCall_isAnsweredOnItsOwnStream() throws Exception {
         start(10, Duration.ofSeconds(60));
-        try (RawHttp2 client = new RawHttp2(port, new Http2Settings().initialWindowSize(2 * ANSWER_BYTES))) {
-            client.allow(0, 4 * ANSWER_BYTES)
+        try (RawHttp2 client = new RawHttp2(port, new Http2Settings().initialWindowSize(2 * RESPONSE_BYTES))) {
+            client.allow(0, 4 * RESPONSE_BYTES)
                     .headers(1, RawHttp2.headersOf(KVGrpc.getRangeMethod()))
                     .call(3, KVGrpc.getRangeMethod(), ALL);
             requireWhole(RangeResponse.parseFrom(client.answer(3).message()).getKvsList());
@@ -146,14 +146,14 @@ class LongAnswersTest {
     @Test
     void ranges_askedForAtOnce_waitForEachOtherAndAreAnsweredWhole() throws Exception {
         start(10, Duration.ofSeconds(60));
-        List<ListenableFuture<RangeResponse>> answers = new ArrayList<>();
+        List<ListenableFuture<RangeResponse>> responses = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            answers.add(kv().range(ALL.toBuilder().setSerializable(i % 2 == 0).build()));
+            responses.add(kv().range(ALL.toBuilder().setSerializable(i % 2 == 0).build()));
         }
-        for (ListenableFuture<RangeResponse> answer : answers) {
-            assertThat(answer.get().getCount()).isEqualTo(KEYS);
-            assertThat(answer.get().getHeader().getMemberId()).isEqualTo(FakeNode.MEMBER_ID);
-            requireWhole(answer.get().getKvsList());
+        for (ListenableFuture<RangeResponse> response : responses) {
+            assertThat(response.get().getCount()).isEqualTo(KEYS);
+            assertThat(response.get().getHeader().getMemberId()).isEqualTo(FakeNode.MEMBER_ID);
+            requireWhole(response.get().getKvsList());
         }
         await().until(() -> spooler.bytes() == 0);
     }
@@ -186,11 +186,11 @@ class LongAnswersTest {
     void rangeAsJson_isAnsweredInChunksAndTheConnectionContinues() throws Exception {
         start(10, Duration.ofSeconds(60));
         String path = "/v3/kv/range";
-        HttpResponse<String> answer = port.post(path, "{\"key\":\"aw==\",\"range_end\":\"bA==\"}");
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("transfer-encoding")).contains("chunked");
+        HttpResponse<String> response = port.post(path, "{\"key\":\"aw==\",\"range_end\":\"bA==\"}");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("transfer-encoding")).contains("chunked");
         RangeResponse.Builder read = RangeResponse.newBuilder();
-        JsonFormat.parser().merge(answer.body(), read);
+        JsonFormat.parser().merge(response.body(), read);
         assertThat(read.getCount()).isEqualTo(KEYS);
         requireWhole(read.getKvsList());
         assertThat(port.post(path, "{\"key\":\"azAwMDE=\",\"keys_only\":true}").body())
@@ -198,16 +198,16 @@ class LongAnswersTest {
         await().until(() -> spooler.bytes() == 0);
     }
 
-    /** Takes nothing of its answer, which is {@code answerLine} and more. */
-    private Socket slowHttp(String version, String answerLine) throws IOException {
+    /** Takes nothing of its response, which is {@code responseLine} and more. */
+    private Socket slowHttp(String version, String responseLine) throws IOException {
         Socket socket = port.connect();
         String body = "{\"key\":\"aw==\",\"range_end\":\"bA==\"}";
         socket.getOutputStream()
                 .write(("POST /v3/kv/range " + version + "\r\nhost: x\r\ncontent-length: " + body.length() + "\r\n\r\n"
                                 + body)
                         .getBytes(StandardCharsets.US_ASCII));
-        byte[] begin = socket.getInputStream().readNBytes(answerLine.length());
-        assertThat(new String(begin, StandardCharsets.US_ASCII)).isEqualTo(answerLine);
+        byte[] begin = socket.getInputStream().readNBytes(responseLine.length());
+        assertThat(new String(begin, StandardCharsets.US_ASCII)).isEqualTo(responseLine);
         return socket;
     }
 
@@ -216,7 +216,7 @@ class LongAnswersTest {
     void httpClient_thatTakesNothing_isGivenUp() throws Exception {
         start(10, Duration.ofSeconds(1));
         try (Socket socket = slowHttp("HTTP/1.1", "HTTP/1.1 200 OK")) {
-            assertThat(spooler.bytes()).isGreaterThan(ANSWER_BYTES);
+            assertThat(spooler.bytes()).isGreaterThan(RESPONSE_BYTES);
             await().until(() -> spooler.bytes() == 0);
             assertThat(port.metric("lockstep_unread_answers_given_up_total")).isEqualTo(1);
             assertThat(socket.isClosed()).isFalse();
@@ -227,12 +227,12 @@ class LongAnswersTest {
     void clientOfHttp10_readsUntilTheConnectionEnds() throws Exception {
         start(10, Duration.ofSeconds(60));
         try (Socket socket = slowHttp("HTTP/1.0", "HTTP/1.1 200 OK")) {
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            assertThat(answer).doesNotContain("chunked").endsWith("\"count\":\"" + KEYS + "\"}");
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            assertThat(response).doesNotContain("chunked").endsWith("\"count\":\"" + KEYS + "\"}");
         }
     }
 
-    /** Takes nothing of its answer. */
+    /** Takes nothing of its response. */
     private ClientCall<RangeRequest, RangeResponse> slowRead(CompletableFuture<Status> end) {
         ClientCall<RangeRequest, RangeResponse> call = port.channel()
                 .newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE));
@@ -255,9 +255,9 @@ class LongAnswersTest {
         start(10, Duration.ofSeconds(1));
         CompletableFuture<Status> end = new CompletableFuture<>();
         ClientCall<RangeRequest, RangeResponse> call = slowRead(end);
-        await().until(() -> spooler.bytes() > ANSWER_BYTES);
+        await().until(() -> spooler.bytes() > RESPONSE_BYTES);
 
-        assertThat(held()).as("of %s bytes, in memory", ANSWER_BYTES).isBetween(1.0, 1_000_000.0);
+        assertThat(held()).as("of %s bytes, in memory", RESPONSE_BYTES).isBetween(1.0, 1_000_000.0);
         assertThat(kv().range(ALL.toBuilder().setLimit(1).build()).get().getCount())
                 .isEqualTo(KEYS);
         assertThat(kv().put(putRequest("w")).get().hasHeader()).isTrue();
@@ -283,21 +283,21 @@ class LongAnswersTest {
     void client_thatLeavesInTheMiddle_leavesNothingBehind() throws Exception {
         start(10, Duration.ofSeconds(60));
         ClientCall<RangeRequest, RangeResponse> call = slowRead(new CompletableFuture<>());
-        await().until(() -> spooler.bytes() > ANSWER_BYTES);
+        await().until(() -> spooler.bytes() > RESPONSE_BYTES);
         call.cancel("enough", null);
         await().until(() -> spooler.bytes() == 0 && held() == 0 && port.metric("lockstep_open_calls") == 0);
     }
 
     @Test
-    void answer_beyondThoseThatMayWait_isRefusedAndSaysSo() throws Exception {
+    void response_beyondThoseThatMayWait_isRefusedAndSaysSo() throws Exception {
         start(1, Duration.ofSeconds(60));
-        // One has its answer, which leaves no space for the next; that one is being written, and another waits.
+        // One has its response, which leaves no space for the next; that one is being written, and another waits.
         List<ClientCall<RangeRequest, RangeResponse>> calls = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             calls.add(slowRead(new CompletableFuture<>()));
-            await().until(() -> spooler.bytes() > ANSWER_BYTES);
+            await().until(() -> spooler.bytes() > RESPONSE_BYTES);
         }
-        await().until(() -> spooler.bytes() > ANSWER_BYTES * 5L / 4);
+        await().until(() -> spooler.bytes() > RESPONSE_BYTES * 5L / 4);
         calls.add(slowRead(new CompletableFuture<>()));
         await().until(() -> spooler.waiting() == 1);
 

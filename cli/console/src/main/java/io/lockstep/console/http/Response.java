@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** An HTTP response. */
-record HttpReply(int status, String type, String body) {
+record Response(int status, String type, String body) {
     /** A long becomes a string, because JavaScript rounds numbers above 2^53. */
     private static final Gson JSON = new GsonBuilder()
             .setLongSerializationPolicy(LongSerializationPolicy.STRING)
@@ -19,11 +19,11 @@ record HttpReply(int status, String type, String body) {
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    static HttpReply json(int status, Object value) {
-        return new HttpReply(status, "application/json", JSON.toJson(value));
+    static Response json(int status, Object value) {
+        return new Response(status, "application/json", JSON.toJson(value));
     }
 
-    static HttpReply error(int status, String message) {
+    static Response error(int status, String message) {
         return json(status, Map.of("error", message));
     }
 

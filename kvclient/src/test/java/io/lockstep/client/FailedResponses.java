@@ -11,15 +11,15 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Replaces the answers to the first calls of one method with a failure. The calls have happened all the same. */
-final class FailedAnswers implements ClientInterceptor {
-    /** Negative once a call has got its real answer. */
+/** Replaces the responses to the first calls of one method with a failure. The calls have happened all the same. */
+final class FailedResponses implements ClientInterceptor {
+    /** Negative once a call has got its real response. */
     final AtomicInteger left;
 
     private final MethodDescriptor<?, ?> failing;
     private final Status failure;
 
-    FailedAnswers(MethodDescriptor<?, ?> failing, Status failure, int count) {
+    FailedResponses(MethodDescriptor<?, ?> failing, Status failure, int count) {
         this.failing = failing;
         this.failure = failure;
         this.left = new AtomicInteger(count);

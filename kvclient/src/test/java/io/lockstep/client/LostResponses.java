@@ -17,10 +17,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A connection that loses the answer to every second transaction that writes, after that has happened. It keeps copies of all
+ * A connection that loses the response to every second transaction that writes, after that has happened. It keeps copies of all
  * of them, which can arrive once more.
  */
-final class LostAnswers implements ClientInterceptor {
+final class LostResponses implements ClientInterceptor {
     final AtomicInteger lost = new AtomicInteger();
 
     /** Loses the other half, too. */

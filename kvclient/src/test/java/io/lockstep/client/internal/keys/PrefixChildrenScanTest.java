@@ -1,11 +1,11 @@
-package io.lockstep.cli.scan;
+package io.lockstep.client.internal.keys;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.cli.usage.RawArgumentBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -21,7 +21,7 @@ final class PrefixChildrenScanTest {
     private int keysRead;
 
     private List<String> list(String prefix, String separator) {
-        PrefixChildrenScan children = new PrefixChildrenScan(RawArgumentBytes.of(prefix), separator);
+        PrefixChildrenScan children = new PrefixChildrenScan(ByteString.copyFrom(prefix, ISO_8859_1), separator);
         List<String> names = new ArrayList<>();
         while (!children.isComplete()) {
             String from = children.range().key().toString(ISO_8859_1);
@@ -30,7 +30,7 @@ final class PrefixChildrenScanTest {
             RangeResponse.Builder page = RangeResponse.newBuilder().setMore(range.size() > children.limit());
             range.stream()
                     .limit(children.limit())
-                    .forEach(key -> page.addKvs(KeyValue.newBuilder().setKey(RawArgumentBytes.of(key))));
+                    .forEach(key -> page.addKvs(KeyValue.newBuilder().setKey(ByteString.copyFrom(key, ISO_8859_1))));
             calls++;
             keysRead += page.getKvsCount();
             children.onPage(page.build())

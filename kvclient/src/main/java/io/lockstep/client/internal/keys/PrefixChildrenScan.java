@@ -1,16 +1,21 @@
-package io.lockstep.cli.scan;
+package io.lockstep.client.internal.keys;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.KeyRange;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.proto.range.PageHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
- * Finds the children of a prefix without reading the keys below them. The caller does the reads; this class only
- * chooses their ranges.
+ * Finds the children of a prefix without reading the keys below them. {@link #list} does the reads itself.
+ * {@code kv ls} and the console do their own, and this class only chooses the ranges.
  *
  * <p>A page that ends at {@code a/b/1} continues at {@code a/b0}, the first key after the prefix {@code a/b/}. Each
  * page has {@link #KEYS_PER_CHILD} keys for each child of the previous page. So plain keys and small folders are read
@@ -39,6 +44,25 @@ public final class PrefixChildrenScan {
         this.separator = separator;
         this.from = all.key();
         this.end = all.end();
+    }
+
+    /** Returns the full names of all children, linearizably and as of one revision. Blocks. */
+    public static List<ByteString> list(RpcCaller caller, ByteString prefix, LongConsumer onPageRevision) {
+        PrefixChildrenScan scan = new PrefixChildrenScan(prefix, "/");
+        RangeRequest.Builder request =
+                RangeRequest.newBuilder().setRangeEnd(scan.end).setKeysOnly(true);
+        List<ByteString> names = new ArrayList<>();
+        while (!scan.isComplete) {
+            RangeRequest next = request.setKey(scan.from).setLimit(scan.limit).build();
+            RangeResponse page = BlockingCallAdapter.await(
+                    () -> PageHeader.read(next, rest -> caller.page(rest, Integer.MAX_VALUE)));
+            if (request.getRevision() == 0) {
+                request.setRevision(page.getHeader().getRevision());
+            }
+            onPageRevision.accept(request.getRevision());
+            scan.onPage(page).forEach(child -> names.add(child.name()));
+        }
+        return names;
     }
 
     /** Continues an earlier listing, whose next {@link #range} began at this key. */
@@ -73,7 +97,7 @@ public final class PrefixChildrenScan {
             Child last = found.get(found.size() - 1);
             from = last.isPrefix()
                     ? KeyRange.prefix(last.name()).end()
-                    : last.name().concat(PagedKeyReader.ZERO);
+                    : last.name().concat(ByteString.copyFrom(new byte[1]));
             isComplete = from.equals(end);
             limit = Math.min(KEYS_PER_CHILD * found.size(), LARGEST_PAGE);
         }

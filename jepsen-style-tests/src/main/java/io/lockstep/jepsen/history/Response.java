@@ -12,7 +12,7 @@ import java.util.List;
  * @param acknowledged how far a write was replicated
  * @param rivals the versions of the conflicts that were listed, by key, with each key's visible version first
  */
-public record Answer(
+public record Response(
         long revision,
         boolean succeeded,
         List<KeyVersion> versions,
@@ -36,13 +36,13 @@ public record Answer(
         }
     }
 
-    public Answer {
+    public Response {
         versions = List.copyOf(versions);
         rivals = List.copyOf(rivals);
     }
 
-    /** Creates an answer that lists no conflicts. */
-    public Answer(
+    /** Creates a response that lists no conflicts. */
+    public Response(
             long revision,
             boolean succeeded,
             List<KeyVersion> versions,
@@ -51,13 +51,13 @@ public record Answer(
         this(revision, succeeded, versions, stalenessMillis, acknowledged, List.of());
     }
 
-    /** Creates the answer to a read. */
-    public Answer(long revision, boolean succeeded, List<KeyVersion> versions, long stalenessMillis) {
+    /** Creates the response to a read. */
+    public Response(long revision, boolean succeeded, List<KeyVersion> versions, long stalenessMillis) {
         this(revision, succeeded, versions, stalenessMillis, Acknowledged.COMMITTED);
     }
 
-    /** Creates an answer without a bound on staleness. */
-    public Answer(long revision, boolean succeeded, List<KeyVersion> versions) {
+    /** Creates a response without a bound on staleness. */
+    public Response(long revision, boolean succeeded, List<KeyVersion> versions) {
         this(revision, succeeded, versions, UNPROVEN);
     }
 }

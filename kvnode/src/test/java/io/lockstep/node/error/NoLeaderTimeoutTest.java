@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class LeaderPatienceTest {
-    private final LeaderPatience timeout = new LeaderPatience(Duration.ofSeconds(1), 0);
+class NoLeaderTimeoutTest {
+    private final NoLeaderTimeout timeout = new NoLeaderTimeout(Duration.ofSeconds(1), 0);
 
     private static long millis(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
