@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "The first half hour of a soak has every workload and every group of faults at least once.",
+            "The first 32 tests of a soak have every workload and every group of faults at least once.",
             "A soak continues after the results already in --results, so you can run it in pieces:",
             "  kv jepsen matrix --soak 45m --results soak",
             "  kv jepsen matrix --soak 45m --results soak",

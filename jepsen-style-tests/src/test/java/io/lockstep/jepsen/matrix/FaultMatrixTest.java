@@ -23,18 +23,13 @@ final class FaultMatrixTest {
             EnumSet.complementOf(EnumSet.of(Group.COPIES, Group.PROGRAM, Group.COMPACT_UNSEEN));
 
     @Test
-    void soak_firstHalfHour_hasEveryWorkloadAndEveryGroup() {
-        // Starting the nodes, recovering and checking take about 15 s a test. Allow for a machine that needs 25.
-        List<CellResult> results = new ArrayList<>();
-        long secondsLeft = Duration.ofMinutes(31).toSeconds();
-        for (MatrixCell cell = FaultMatrix.nextAfter(results, ALL);
-                cell.seconds() + 25 <= secondsLeft;
-                cell = FaultMatrix.nextAfter(results, ALL)) {
-            secondsLeft -= cell.seconds() + 25;
-            results.add(valid(cell));
+    void soak_first32Tests_haveEveryWorkloadAndEveryGroup() {
+        // The manual, the command's help and .ci/matrix rely on this number.
+        List<CellResult> first = new ArrayList<>();
+        while (first.size() < 32) {
+            first.add(valid(FaultMatrix.nextAfter(first, ALL)));
         }
 
-        List<CellResult> first = results.subList(0, ALL.size());
         assertThat(first).extracting(CellResult::workload).containsAll(WorkloadCatalog.NAMES);
         assertThat(first)
                 .extracting(CellResult::nemesis)
