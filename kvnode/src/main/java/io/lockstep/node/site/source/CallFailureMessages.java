@@ -6,6 +6,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
+import java.util.Set;
 
 /**
  * Explains to an operator why a call to another site failed. If a setting of this node is the likely cause, the text
@@ -18,6 +19,10 @@ public final class CallFailureMessages {
 
     /** grpc's text for a connection that ended without a response. */
     private static final String NETWORK_CLOSED = "Network closed for unknown reason";
+
+    /** The texts with which a source ends a watch whose caller must log in again. Their code is UNAVAILABLE. */
+    private static final Set<String> LOG_IN_AGAIN =
+            Set.of(KvError.USER_EMPTY.text(), KvError.INVALID_AUTH_TOKEN.text(), KvError.AUTH_OLD_REVISION.text());
 
     private CallFailureMessages() {}
 
@@ -74,9 +79,16 @@ public final class CallFailureMessages {
                     case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> "the source refuses this site: ";
                     case FAILED_PRECONDITION -> "the source can't be asked: "; // a file of this node can't be used
                     default ->
-                        refusesCertificate(failure) ? "the source refuses this site: " : "the source does not answer: ";
+                        refusesCertificate(failure) || asksForLogIn(failure)
+                                ? "the source refuses this site: "
+                                : "the source does not answer: ";
                 }
                 + reason(failure);
+    }
+
+    private static boolean asksForLogIn(Throwable failure) {
+        String text = Status.fromThrowable(KvException.causeOf(failure)).getDescription();
+        return text != null && LOG_IN_AGAIN.contains(text);
     }
 
     /** Describes why the source cancelled a watch. */

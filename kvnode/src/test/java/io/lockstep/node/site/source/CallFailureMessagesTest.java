@@ -8,6 +8,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import java.net.ConnectException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateExpiredException;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,13 @@ class CallFailureMessagesTest {
                         + " --site-password-file");
         assertThat(refused(Status.Code.PERMISSION_DENIED, KvError.PERMISSION_DENIED))
                 .isEqualTo("the source refuses this site: the user of --site-user or --site-cert lacks the permission");
+    }
+
+    @Test
+    void watchThatEndsForANewLogIn_isExplainedLikeARefusedCall() {
+        for (KvError why : List.of(KvError.USER_EMPTY, KvError.INVALID_AUTH_TOKEN, KvError.AUTH_OLD_REVISION)) {
+            assertThat(refused(Status.Code.UNAVAILABLE, why)).isEqualTo(refused(Status.Code.INVALID_ARGUMENT, why));
+        }
     }
 
     @Test
