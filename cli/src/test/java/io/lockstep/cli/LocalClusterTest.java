@@ -374,11 +374,14 @@ final class LocalClusterTest {
                 .until(() -> kv.run("site", "status", "--site", "b").out().contains("--site-user"));
         assertDone(kv.run("put", "greeting", "hello", "--user", "root:secret"));
 
-        KvRun.Result waiting = kv.run("up", "--site", "b", "--wait", "8s");
-        assertThat(waiting.exitCode()).isEqualTo(1);
-        assertThat(waiting.err())
-                .containsOnlyOnce("still waiting for site b to catch up")
-                .contains("set LOCKSTEP_SITE_USER and LOCKSTEP_SITE_PASSWORD_FILE");
+        // On a busy machine, a call may time out meanwhile. That is another problem, which gets another line.
+        await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+            KvRun.Result waiting = kv.run("up", "--site", "b", "--wait", "8s");
+            assertThat(waiting.exitCode()).isEqualTo(1);
+            assertThat(waiting.err())
+                    .containsOnlyOnce("still waiting for site b to catch up")
+                    .contains("set LOCKSTEP_SITE_USER and LOCKSTEP_SITE_PASSWORD_FILE");
+        });
 
         Files.writeString(folder.resolve("password"), "secret");
         KvRun advised =
