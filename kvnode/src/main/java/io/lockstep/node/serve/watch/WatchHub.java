@@ -4,6 +4,7 @@ import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.state.apply.AppliedChanges;
 import io.lockstep.node.state.mvcc.KeyChange;
 import io.lockstep.node.state.mvcc.ReadView;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class WatchHub implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
-    private static final long TICK_MILLIS = 100;
+    private static final long MAX_TICK_MILLIS = 100;
     private static final long RETRY_MILLIS = 200;
 
     private final WatchLimits limits;
@@ -76,7 +77,13 @@ public final class WatchHub implements AutoCloseable {
         this.limits = limits;
         this.views = views;
         this.core = newCore();
-        thread.scheduleWithFixedDelay(() -> run(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        long tickMillis = tickMillis(limits.progressInterval());
+        thread.scheduleWithFixedDelay(() -> run(this::tick), tickMillis, tickMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** A progress notification waits for the next tick, so a tick is at most a tenth of the interval. */
+    static long tickMillis(Duration progressInterval) {
+        return Math.clamp(progressInterval.toMillis() / 10, 1, MAX_TICK_MILLIS);
     }
 
     private void tick(WatchCore to) {

@@ -13,6 +13,12 @@ import org.junit.jupiter.api.Test;
 
 class WatchHubTest {
     @Test
+    void tick_ofAShortProgressInterval_isATenthOfIt() {
+        assertThat(WatchHub.tickMillis(Duration.ofMillis(100))).isEqualTo(10);
+        assertThat(WatchHub.tickMillis(Duration.ofMinutes(10))).isEqualTo(100);
+    }
+
+    @Test
     void readOfHistory_thatRunsOutOfMemory_isRepeated() {
         AtomicBoolean failed = new AtomicBoolean();
         ByteString key = ByteString.copyFromUtf8("k");
