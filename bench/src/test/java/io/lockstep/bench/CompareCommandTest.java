@@ -72,6 +72,8 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void compare_withTlsAndACpuLimit_loadsTheFollowers_andLeavesNoFile() {
         String command =
                 "compare --tls --millicores=500 --subject=etcd --followers --mix=put,connect --clients=2 --keys=100"
@@ -130,6 +132,8 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void compare_kubernetesWithTls_getsAnEventForEachWriteOfBothSystems() {
         assertThat(execute("compare", "--kubernetes", "--tls", "--seconds=4", "--dir=" + folder))
                 .as(err.toString())
