@@ -57,11 +57,13 @@ final class ChildrenTest extends WithCompetingClients {
     }
 
     @Test
-    void children_thatAreNoText_areRefused() {
-        keys.put(ByteString.copyFrom(new byte[] {'a', -1}), ByteString.EMPTY, PutOptions.DEFAULT);
+    void children_thatAreNoText_areRefused_andTheAdviceWorks() {
+        ByteString key = ByteString.copyFrom(new byte[] {'a', -1});
+        keys.put(key, ByteString.EMPTY, PutOptions.DEFAULT);
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> keys.children(""))
-                .withMessageContaining("not UTF-8: use list()");
+                .withMessageContaining("not UTF-8: use list() and keyBytes()");
+        assertThat(keys.list("").keyValues()).extracting(KeyValue::keyBytes).containsExactly(key);
     }
 }
