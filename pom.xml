@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.lockstep</groupId>
     <artifactId>lockstep-bom</artifactId>
-    <version>0.9.0</version>
+    <version>0.10.0-SNAPSHOT</version>
     <relativePath>bom/pom.xml</relativePath>
   </parent>
   <artifactId>lockstep</artifactId>

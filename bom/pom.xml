@@ -7,7 +7,7 @@
   <!-- What applications import, and what the project itself is built and tested with: one list of versions. So it is the parent of all. -->
   <groupId>io.lockstep</groupId>
   <artifactId>lockstep-bom</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Lockstep versions</name>
   <description>The versions of libraries that Lockstep's client and server are tested with.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.lockstep</groupId>
     <artifactId>lockstep</artifactId>
-    <version>0.9.0</version>
+    <version>0.10.0-SNAPSHOT</version>
   </parent>
   <!-- Not lockstep-kvnode, as the folder suggests: that is the name of the server together with its JUnit extension, which
        kvnode/testing builds. This is the server alone. -->

@@ -19,7 +19,7 @@
       <dependency>
         <groupId>io.lockstep</groupId>
         <artifactId>lockstep-bom</artifactId>
-        <version>0.9.0</version>
+        <version>0.10.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

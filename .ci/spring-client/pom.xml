@@ -19,7 +19,7 @@
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-spring-boot-starter</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -23,12 +23,12 @@
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-spring-boot-starter</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-kvnode</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>

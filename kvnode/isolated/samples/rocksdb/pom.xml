@@ -18,7 +18,7 @@
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-isolated</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -22,13 +22,13 @@
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-isolated</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-spring-boot-starter</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
