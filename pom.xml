@@ -86,8 +86,6 @@
     <higher.levels>full|soak</higher.levels>
     <!-- The phase of the executions that have only full tests, so that the default level does not start them. -->
     <full.tests.phase>none</full.tests.phase>
-    <!-- A tag expression. With "!full", CI leaves out the default tests, which it has run already. -->
-    <tests.excluded>nothing</tests.excluded>
     <!-- The share of their seeds that the simulations run. -->
     <seeds.percent>10</seeds.percent>
     <!-- Soak tests also need this system property, because an IDE may ignore excludedGroups. -->
@@ -311,7 +309,7 @@
                  side, each in one of so many JVMs. -->
             <forkCount>${tests.at.once}</forkCount>
             <reuseForks>true</reuseForks>
-            <excludedGroups>${higher.levels},${tests.excluded}</excludedGroups>
+            <excludedGroups>${higher.levels}</excludedGroups>
             <!-- Test JVMs live too short for the second compiler or a concurrent collector to pay, or for collections that only
                  make space for classes. Huge pages save page faults; only Linux knows the option. Netty puts each TLS key into a
                  key store in memory, where 10,000 rounds of PBKDF2 protect nothing. YearTest measures the live heap, and needs fewer
@@ -632,6 +630,18 @@
         <higher.levels>soak</higher.levels>
         <full.tests.phase>test</full.tests.phase>
         <seeds.percent>100</seeds.percent>
+      </properties>
+      <modules>
+        <module>kvclient/spring-boot-starter/sample</module>
+        <module>kvclient/spring-boot-starter/sample/boot-3.xml</module>
+      </modules>
+    </profile>
+    <!-- Only those full tests that each change must pass. The sample has another parent, so all its tests run. -->
+    <profile>
+      <id>core</id>
+      <properties>
+        <higher.levels>soak</higher.levels>
+        <groups>core</groups>
       </properties>
       <modules>
         <module>kvclient/spring-boot-starter/sample</module>

@@ -243,7 +243,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>${higher.levels},${tests.excluded},lincheck</excludedGroups>
+              <excludedGroups>${higher.levels},lincheck</excludedGroups>
             </configuration>
           </execution>
           <!-- Lincheck rewrites the JDK's classes and resets static fields, so its tests get a JVM of their own. -->

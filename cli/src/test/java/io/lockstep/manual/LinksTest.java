@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that every reference to a page of the manual resolves, and that the index lists every page. */
 @Tag("full")
+@Tag("core")
 final class LinksTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path DOCS = ROOT.resolve("docs");

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 @Tag("full")
+@Tag("core")
 final class KvClientTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final Status NO_LEADER = Status.UNAVAILABLE.withDescription("etcdserver: no leader");

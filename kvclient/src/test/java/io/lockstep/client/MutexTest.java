@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("core")
 final class MutexTest extends WithCompetingClients {
     MutexTest(EmbeddedCluster cluster) {
         super(cluster);

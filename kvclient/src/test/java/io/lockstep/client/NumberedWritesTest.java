@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
+@Tag("core")
 @Timeout(120)
 class NumberedWritesTest extends OnThreeNodes {
     private final AtomicInteger batches = new AtomicInteger();

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Who may import whom: the table in allowed-imports.properties, and what keeps replicated code deterministic (I12). */
 @Tag("full")
+@Tag("core")
 class ImportRulesTest {
     private static final String BASE = "io.lockstep.node";
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data that a release has left in an awkward state opens whole. {@link StoredClusters} describes the samples. */
 @Tag("full")
+@Tag("core")
 class StoredClustersTest {
     private static final String TAILS = "/stored-tails-by-03def75.zip.gz";
     private static final String STANDBY = "/stored-standby-by-75af710.zip.gz";

@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a release has stored opens whole: its own files, as {@link StoredSample} made it write them. */
 @Tag("full")
+@Tag("core")
 @ParameterizedClass(name = "{0}")
 @CsvSource({
     "0.1.0, /stored-by-03def75.zip.gz, 1",

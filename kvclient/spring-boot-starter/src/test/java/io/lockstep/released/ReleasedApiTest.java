@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Finds the changes of the Java API that break a program which was written, or compiled, with the latest release. */
 @Tag("full")
+@Tag("core")
 class ReleasedApiTest {
     private static final String VERSION = "0.8.0";
     private static final String API = "/api-of-90336de.jar";

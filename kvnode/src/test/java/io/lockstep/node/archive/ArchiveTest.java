@@ -76,6 +76,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes write an archive, in the situations that have broken the archives of other systems. */
 @Tag("full")
+@Tag("core")
 @Timeout(300)
 final class ArchiveTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);

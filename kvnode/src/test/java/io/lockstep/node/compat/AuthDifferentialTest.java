@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * a failed log-in, which other servers of etcd's API get wrong.
  */
 @Tag("full")
+@Tag("core")
 class AuthDifferentialTest {
     private static final int FIRST_SEED = Integer.getInteger("differential.firstSeed", 1);
     private static final int SEEDS = Integer.getInteger("differential.authSeeds", 12);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * missing lease the TTL 0 instead of -1.
  */
 @Tag("full")
+@Tag("core")
 class DifferentialTest {
     private static final boolean SOAK = Boolean.getBoolean("lockstep.soak");
     private static final int SEEDS = Integer.getInteger("differential.seeds", SOAK ? 50 : 15);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * let settle before a compaction and before a watch is cancelled, since what a race decides differs on one etcd too.
  */
 @Tag("full")
+@Tag("core")
 class WatchDifferentialTest {
     private static final int FIRST_SEED = Integer.getInteger("differential.firstSeed", 1);
     private static final int SEEDS = Integer.getInteger("differential.watchSeeds", 13);

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which of two sites leads: decisions of persons, and what a site finds out by itself. */
 @Tag("full")
+@Tag("core")
 class SitesTest {
     private EmbeddedCluster a;
     private EmbeddedCluster b;

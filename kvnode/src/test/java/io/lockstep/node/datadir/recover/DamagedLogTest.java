@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The only member has stopped, and something has happened to the files of its log. */
 @Tag("full")
+@Tag("core")
 class DamagedLogTest {
     @TempDir
     Path temp;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a group of three must survive, or stop for. */
 @Tag("full")
+@Tag("core")
 class GroupSafetyTest {
     @TempDir
     Path directory;

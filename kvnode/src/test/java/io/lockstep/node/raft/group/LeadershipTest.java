@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the calls of clients are decided by: who leads, as each member is told. */
 @Tag("full")
+@Tag("core")
 class LeadershipTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

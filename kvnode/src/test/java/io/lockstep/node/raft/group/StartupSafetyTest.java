@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of one: everything that a single disk can do to a member before it starts. */
 @Tag("full")
+@Tag("core")
 class StartupSafetyTest {
     @TempDir
     Path directory;

@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** What a client and a service can rely on, whichever entrance a call takes. The cases see only the wire and the metrics. */
 @Tag("full")
+@Tag("core")
 class CallContractTest {
     static final Set<ContractEntrance> UNARY = EnumSet.complementOf(EnumSet.of(WEB_SOCKET));
     static final Set<ContractEntrance> STREAMS = EnumSet.complementOf(EnumSet.of(FAST_PATH));

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS of the client port, on real sockets. */
 @Tag("full")
+@Tag("core")
 @Tag("tls")
 class TlsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

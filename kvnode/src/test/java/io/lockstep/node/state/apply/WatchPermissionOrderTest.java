@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** On no path does a change overtake the earlier loss of a permission. Here, adding a role stands for that loss. */
 @Tag("full")
+@Tag("core")
 class WatchPermissionOrderTest {
     private static final WatchLimits LIMITS = WatchLimits.of(1 << 20, Duration.ofHours(1));
     private static final WatchCreateRequest WATCH =

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
  * the ones that security.md names, and the security log must account for all others.
  */
 @Tag("full")
+@Tag("core")
 final class AccessMatrixTest {
     private static final List<String> CALLERS =
             List.of("nobody", "other", "reader", "auditor", "writer", "owner", "root");
