@@ -53,9 +53,7 @@
     <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <!-- jqwik needs JUnit 5. From 1.10 on, jqwik restricts how it may be used. -->
     <junit.version>5.14.5</junit.version>
-    <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
@@ -236,11 +234,6 @@
         <version>${assertj.version}</version>
       </dependency>
       <dependency>
-        <groupId>net.jqwik</groupId>
-        <artifactId>jqwik</artifactId>
-        <version>${jqwik.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
@@ -328,8 +321,6 @@
               <STARTED_BY_TESTS>${surefire.tmp} ${surefire.forkNumber}</STARTED_BY_TESTS>
             </environmentVariables>
             <systemPropertyVariables>
-              <!-- Two JVMs can't write one file. -->
-              <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <lockstep.soak>${lockstep.soak}</lockstep.soak>
               <seeds.percent>${seeds.percent}</seeds.percent>
             </systemPropertyVariables>

@@ -7,22 +7,47 @@ import io.grpc.Drainable;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.fixtures.SeededInputs;
 import io.lockstep.node.rpc.response.EncodedRangeResponse;
 import io.lockstep.node.state.mvcc.RangeResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class RangeResponseMarshallerTest {
     private final RangeResponseMarshaller marshaller = new RangeResponseMarshaller();
 
-    @Property(tries = 200)
-    void response_drainedOrRead_isTheSameMessage(
-            @ForAll List<byte[]> values, @ForAll long revision, @ForAll long count, @ForAll boolean more)
-            throws IOException {
+    @Test
+    void response_drainedOrRead_isTheSameMessage() {
+        SeededInputs.forEach(
+                200,
+                random -> assertSameMessage(
+                        values(random),
+                        SeededInputs.anyLong(random),
+                        SeededInputs.anyLong(random),
+                        random.nextBoolean()));
+    }
+
+    private static List<byte[]> values(Random random) {
+        return Stream.generate(() -> value(random)).limit(size(random)).toList();
+    }
+
+    private static byte[] value(Random random) {
+        byte[] value = new byte[size(random)];
+        random.nextBytes(value);
+        return value;
+    }
+
+    /** Sizes are often 0, and some need a second byte as a varint. */
+    private static int size(Random random) {
+        return random.nextInt(1 << random.nextInt(9));
+    }
+
+    private void assertSameMessage(List<byte[]> values, long revision, long count, boolean more) throws IOException {
         List<KeyValue> kvs = values.stream()
                 .map(value -> KeyValue.newBuilder()
                         .setKey(ByteString.copyFrom(value))
