@@ -53,7 +53,9 @@
     <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <junit.version>5.14.5</junit.version>
+    <!-- The published extensions must also run with JUnit 5.12, as they do in kvnode/isolated/samples/rocksdb and in the
+         sample for Spring Boot 3.5. So lockstep-bom does not name JUnit, and no module passes it on. -->
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
@@ -240,7 +242,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
       </dependency>
     </dependencies>

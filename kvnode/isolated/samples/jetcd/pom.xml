@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A project with jetcd 0.7, gRPC 1.60, and Netty 4.1 with its native transport and BoringSSL. .ci/use-isolated builds it. -->
+<!-- A project with jetcd 0.7, gRPC 1.60, Netty 4.1 with its native transport and BoringSSL, and the last JUnit 5. These are old on
+     purpose, to show that the cluster works next to them. .ci/use-isolated builds it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

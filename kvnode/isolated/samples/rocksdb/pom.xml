@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A project with a database of RocksDB 7, and JUnit 5.12. .ci/use-isolated builds it. -->
+<!-- A project with a database of RocksDB 7, and JUnit 5.12. Both are old on purpose: the cluster must work next to another RocksDB,
+     and with the oldest JUnit that the manual names. .ci/use-isolated builds it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

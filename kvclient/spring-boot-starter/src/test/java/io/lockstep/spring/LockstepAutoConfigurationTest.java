@@ -146,7 +146,7 @@ final class LockstepAutoConfigurationTest {
         "lockstep.timeout, -1s, it must be above 0",
         "lockstep.keep-alive, 1s, it must be at least PT5S",
         "lockstep.lease-ttl, 0s, it must be at least 1 s",
-        "lockstep.timeout, soon, 'soon' is not a valid duration",
+        "lockstep.timeout, soon, '''soon'' is not a valid duration'",
         "lockstep.user, '', the user's name is empty",
         "lockstep.tls.ca, /no/such/file.pem, name a PEM file that exists",
     })
