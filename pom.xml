@@ -61,7 +61,7 @@
     <archunit.version>1.5.1</archunit.version>
     <lincheck.version>3.7</lincheck.version>
     <japicmp.version>1.1.0</japicmp.version>
-    <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.version>0.8.8</jetcd.version>
 
     <!-- The build has no compiler warnings: a check is an error, or off. These are off, being matters of taste, or right here by
          design: arrays in records that never leave a package, futures that are only followed, identity where it is meant. -->
@@ -116,6 +116,12 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson2.version}</version>
+      </dependency>
+      <!-- jetcd is built for Vert.x 4.5, and asks for 4.5.32, which does not resolve. This is the latest release of that line. -->
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc</artifactId>
+        <version>4.5.38</version>
       </dependency>
       <!-- The AWS SDK brings older ones. -->
       <dependency>

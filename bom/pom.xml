@@ -25,7 +25,7 @@
   </developers>
 
   <properties>
-    <!-- gRPC 1.86 needs a class of the newest Netty, so it fails with the versions that Spring Boot selects. -->
+    <!-- gRPC 1.86 needs a class of the newest Netty, so it fails with Spring Boot 3.5, which selects Netty 4.1. -->
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
@@ -33,7 +33,7 @@
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <nimbus.version>10.11.2</nimbus.version>
+    <nimbus.version>11.0</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <yaml.version>3.2</yaml.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -99,6 +99,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- It also selects netty-tcnative, in the version that this Netty was built with. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -225,6 +226,7 @@
         <artifactId>annotations</artifactId>
         <version>4.1.1.4</version>
       </dependency>
+      <!-- gRPC's own choice. The latest release is generated for protobuf 4, and a node must also run with 3.25. -->
       <dependency>
         <groupId>com.google.api.grpc</groupId>
         <artifactId>proto-google-common-protos</artifactId>

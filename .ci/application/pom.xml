@@ -23,6 +23,12 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- jetcd is built for Vert.x 4.5, and asks for 4.5.32, which does not resolve. This is the latest release of that line. -->
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc</artifactId>
+        <version>4.5.38</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -48,7 +54,7 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.7</version>
+      <version>0.8.8</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -17,13 +17,13 @@
     <module.name>lockstep.spring.boot.starter</module.name>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <!-- Compiled with the oldest one that it runs with. -->
+    <!-- The starter is compiled with the oldest Spring Boot that it supports, and with the libraries which that release selects. -->
     <spring.boot.version>3.5.16</spring.boot.version>
     <spring.version>6.2.19</spring.version>
     <spring.integration.version>6.5.10</spring.integration.version>
     <spring.micrometer.version>1.15.12</spring.micrometer.version>
     <jackson.annotations.version>2.21</jackson.annotations.version>
-    <!-- For the health indicator, whose package is another one since 4.0. -->
+    <!-- For the health indicator, whose package changed in 4.0. This is the oldest such release that the manual names. -->
     <spring.boot.4.version>4.0.10</spring.boot.4.version>
   </properties>
 
