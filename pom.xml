@@ -90,6 +90,8 @@
     <seeds.percent>10</seeds.percent>
     <!-- Soak tests also need this system property, because an IDE may ignore excludedGroups. -->
     <lockstep.soak>false</lockstep.soak>
+    <!-- The limit for a test, or a method that runs before or after it, unless @Timeout sets another. -->
+    <tests.timeout>10m</tests.timeout>
     <!-- With -am, most modules lack the test that -Dtest names. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
 
@@ -321,7 +323,11 @@
               <element>${maven.multiModuleProjectDirectory}/proto/target/test-classes</element>
             </additionalClasspathElements>
             <properties>
-              <configurationParameters>junit.jupiter.extensions.autodetection.enabled = true</configurationParameters>
+              <configurationParameters>
+                junit.jupiter.extensions.autodetection.enabled = true
+                junit.jupiter.execution.timeout.default = ${tests.timeout}
+                junit.jupiter.execution.timeout.mode = disabled_on_debug
+              </configurationParameters>
             </properties>
             <excludedEnvironmentVariables>${surefire.hidden.variables}</excludedEnvironmentVariables>
             <environmentVariables>
@@ -655,6 +661,7 @@
         <full.tests.phase>test</full.tests.phase>
         <seeds.percent>100</seeds.percent>
         <lockstep.soak>true</lockstep.soak>
+        <tests.timeout>1d</tests.timeout>
       </properties>
     </profile>
     <!-- For modules that .ci/build has compiled. Nothing is compiled again, because other runs of Maven use the same classes. -->
