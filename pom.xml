@@ -107,8 +107,9 @@
     <!-- The tests with clusters come first: their packages are early in the alphabet. -->
     <surefire.runOrder>alphabetical</surefire.runOrder>
 
-    <!-- JRaft ships gencode of protoc 3.5: without this flag protobuf builds a warning text for every parsed message. -->
-    <lockstep.jvm.flags>-Dcom.google.protobuf.use_unsafe_pre22_gencode=true</lockstep.jvm.flags>
+    <!-- JRaft ships gencode of protoc 3.5: without the first flag protobuf builds a warning text for every parsed message.
+         The other two are the launcher's: libraries such as RocksDB and protobuf load native code or use sun.misc.Unsafe. -->
+    <lockstep.jvm.flags>-Dcom.google.protobuf.use_unsafe_pre22_gencode=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</lockstep.jvm.flags>
   </properties>
 
   <dependencyManagement>

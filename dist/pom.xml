@@ -8,8 +8,8 @@
     <artifactId>lockstep</artifactId>
     <version>0.10.0-SNAPSHOT</version>
   </parent>
+  <!-- Its own jar holds only programs that the build runs, and is no part of a release. -->
   <artifactId>lockstep-dist</artifactId>
-  <packaging>pom</packaging>
   <name>Lockstep distribution</name>
   <description>What is installed: target/lockstep, which the checkout's ./kv starts, and the archives made from it.</description>
 
@@ -71,37 +71,6 @@
 
   <build>
     <plugins>
-      <!-- The build's own programs are compiled and tested, but put into no jar. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-          </execution>
-          <execution>
-            <id>default-testCompile</id>
-            <goals>
-              <goal>testCompile</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -212,7 +181,6 @@
                   <goal>add-third-party</goal>
                 </goals>
                 <configuration>
-                  <acceptPomPackaging>true</acceptPomPackaging>
                   <excludedGroups>io\.lockstep</excludedGroups>
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <thirdPartyFilename>THIRD-PARTY.txt</thirdPartyFilename>

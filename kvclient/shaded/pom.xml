@@ -88,6 +88,19 @@
                     <exclude>google/**</exclude>
                   </excludes>
                 </filter>
+                <!-- This module brings the same licence itself. -->
+                <filter>
+                  <artifact>io.lockstep:lockstep-kvclient</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.lockstep:lockstep-proto</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                  </excludes>
+                </filter>
               </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">

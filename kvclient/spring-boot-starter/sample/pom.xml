@@ -16,7 +16,7 @@
 
   <properties>
     <!-- For the embedded cluster of the tests. -->
-    <argLine>-XX:TieredStopAtLevel=1 -Djunit.jupiter.execution.timeout.default=10m</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -Djunit.jupiter.execution.timeout.default=10m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
   </properties>
 
   <dependencies>
