@@ -1,12 +1,4 @@
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
+import module java.base;
 import javassist.ClassPool;
 import javassist.NotFoundException;
 import javassist.bytecode.ConstPool;

@@ -1,5 +1,5 @@
 # All checks are in .ci/run. This file only gives it what it needs: root on Debian 13, the git history, Go and micromamba.
-# Its step "toolchain" installs the JDK, Maven and Node.js.
+# Its step "tools" installs the JDK, Maven and Node.js.
 name: CI
 on:
   push:
