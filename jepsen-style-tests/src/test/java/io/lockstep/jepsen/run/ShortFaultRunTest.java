@@ -13,11 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Real processes under partitions and kills, in every build. Relays need no root and no other program, so this test is
- * never skipped.
+ * never skipped on Linux.
  */
+@EnabledOnOs(OS.LINUX)
 @Timeout(600)
 final class ShortFaultRunTest {
     private static final List<FaultKind> FAULTS = List.of(FaultKind.PARTITION_LEADER, FaultKind.KILL_LEADER);

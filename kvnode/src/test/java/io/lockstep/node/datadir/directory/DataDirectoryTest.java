@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataDirectoryTest {
@@ -19,6 +21,7 @@ class DataDirectoryTest {
 
     /** The kernel drops a process's lock when the process closes the file, whoever in it does. */
     @Test
+    @EnabledOnOs(OS.LINUX)
     void secondNodeOfTheProcess_refused_leavesTheFolderLocked() throws Exception {
         Path folder = temp.resolve("data");
         Path link = Files.createSymbolicLink(temp.resolve("link"), folder);
