@@ -2,6 +2,7 @@ package io.lockstep.harness.cluster;
 
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
+import io.lockstep.harness.server.ServerKind;
 
 /** A firewall for the client port of a site's members. Other ports and outgoing connections stay open. */
 public final class ClientPortFirewall {
@@ -36,7 +37,7 @@ public final class ClientPortFirewall {
         apply(NO_TABLE + TABLE + " {\n"
                 + "  chain path {\n"
                 + "    type filter hook forward priority 0; policy accept;\n"
-                + "    " + callers + " tcp dport " + Cluster.CLIENT_PORT + " drop\n"
+                + "    " + callers + " tcp dport " + ServerKind.Address.CLIENT_PORT + " drop\n"
                 + "  }\n"
                 + "}\n");
     }

@@ -39,9 +39,6 @@ import org.jspecify.annotations.Nullable;
  * does the same if the JVM exits first. If the JVM is killed, an {@link OrphanedRunCleaner} does.
  */
 public final class Cluster implements AutoCloseable {
-    /** The client port, which is the same on every node. */
-    public static final int CLIENT_PORT = ServerKind.Address.CLIENT_PORT;
-
     /**
      * The description of a cluster.
      *
@@ -222,6 +219,16 @@ public final class Cluster implements AutoCloseable {
         return node <= size() ? address(node).host() : standby().cluster().host(node - size());
     }
 
+    /** Returns the hosts of {@link #nodesOfAllSites}. */
+    public List<String> hosts() {
+        return nodesOfAllSites().stream().map(this::host).toList();
+    }
+
+    /** Returns the client port, which is the same on every node of every site. */
+    public int clientPort() {
+        return address(1).clientPort();
+    }
+
     /** Returns the client URL of each member. */
     public List<String> urls() {
         return addresses.stream().map(ServerKind.Address::clientUrl).toList();
@@ -238,7 +245,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns an admin client for this node. */
     public AdminClient admin(int node) {
-        return new AdminClient(host(node) + ":" + CLIENT_PORT, AdminClient.TIMEOUT);
+        return new AdminClient(host(node) + ":" + clientPort(), AdminClient.TIMEOUT);
     }
 
     /** Returns an admin client for requests about sites. It calls the leader, or node 1 if there is no leader. */
@@ -256,10 +263,10 @@ public final class Cluster implements AutoCloseable {
         return node <= size() ? health.status(node) : standby().cluster().status(node - size());
     }
 
-    /** Waits until every node knows a leader and the sites are connected. */
+    /** Waits until every node knows a leader and the sites are connected. Gives up if a member exits. */
     public ProblemList awaitStart(Duration timeout) {
         long began = System.nanoTime();
-        ProblemList missing = health.awaitReady(timeout);
+        ProblemList missing = health.awaitStart(timeout);
         startAllowance = Duration.ofNanos(System.nanoTime() - began).multipliedBy(2);
         if (!missing.isEmpty() || standby == null) {
             return missing;

@@ -95,6 +95,16 @@ public final class ClusterHealthPoller implements AutoCloseable {
         return await(timeout, this::isReady, node -> false, "no leader or no answer");
     }
 
+    /**
+     * Like {@link #awaitReady}, but ignores a server that does not list the node's peer address. Another server that
+     * holds the client port responds long before the member has failed to bind it.
+     */
+    ProblemList awaitStart(Duration timeout) {
+        IntPredicate isOurs =
+                node -> probes.get(node - 1).listsPeer(addresses.get(node - 1).peersReachItAt());
+        return await(timeout, isOurs.and(this::isReady), node -> false, "no leader or no answer");
+    }
+
     /** Waits until every node acknowledges a write. Gives up early if a member reports the alarm CORRUPT. */
     public ProblemList awaitWrites(Duration timeout) {
         return await(

@@ -6,9 +6,11 @@ import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.api.ClusterGrpc;
 import io.lockstep.api.Compare;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.api.MemberListRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
@@ -96,6 +98,16 @@ public final class NodeProbe implements AutoCloseable {
                                 .withDeadline(deadline)
                                 .status(StatusRequest.getDefaultInstance()))
                 .map(NodeProbe::statusOf);
+    }
+
+    /** Returns whether the node's cluster has a member whose peers reach it at this {@code host:port}. */
+    boolean listsPeer(String address) {
+        var stub = ClusterGrpc.newBlockingStub(channel);
+        return call(TIMEOUT, deadline -> stub.withDeadline(deadline).memberList(MemberListRequest.getDefaultInstance()))
+                .stream()
+                .flatMap(response -> response.getMembersList().stream())
+                .flatMap(member -> member.getPeerURLsList().stream())
+                .anyMatch(url -> url.endsWith("//" + address));
     }
 
     /** Returns whether the node has ever refused a check because authentication was on. */

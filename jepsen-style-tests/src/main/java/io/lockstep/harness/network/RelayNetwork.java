@@ -4,6 +4,7 @@ import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.ServerKind;
 import io.lockstep.node.base.relay.TcpRelay;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -36,6 +37,10 @@ public final class RelayNetwork implements PartitionableNetwork {
     private final IntFunction<List<Long>> processes;
     private final List<TcpRelay> relays = new ArrayList<>();
 
+    // The ports must be free ones, because a server that listens on 0.0.0.0 holds its port on every loopback address.
+    private final int clientPort = TestPortAllocator.take();
+    private final int peerPort = TestPortAllocator.take();
+
     /** The process of each node that opened its latest connection. The relays' threads share it. */
     private final Map<Integer, Long> lastOpeners = new ConcurrentHashMap<>();
 
@@ -58,8 +63,8 @@ public final class RelayNetwork implements PartitionableNetwork {
         for (int node = 1; node <= nodes; node++) {
             int to = node;
             relays.add(new TcpRelay(
-                    new InetSocketAddress(peerHost(node), ServerKind.Address.PEER_PORT),
-                    new InetSocketAddress(run.loopback(node), ServerKind.Address.PEER_PORT),
+                    new InetSocketAddress(peerHost(node), peerPort),
+                    new InetSocketAddress(run.loopback(node), peerPort),
                     accepted -> openedBy(accepted)
                             .filter(from -> admit(accepted, new Link(from, to)))
                             .map(from -> gates(from, to))));
@@ -176,7 +181,8 @@ public final class RelayNetwork implements PartitionableNetwork {
 
     @Override
     public ServerKind.Address address(int node) {
-        return new ServerKind.Address("n" + node, run.loopback(node), peerHost(node));
+        return new ServerKind.Address(
+                "n" + node, run.loopback(node), clientPort, peerPort, peerHost(node) + ":" + peerPort);
     }
 
     @Override

@@ -80,7 +80,7 @@ public interface ServerKind {
         public static final int CLIENT_PORT = 2379;
         public static final int PEER_PORT = 2380;
 
-        /** Creates an address with etcd's default ports. */
+        /** Creates an address with etcd's default ports, which only a host with its own network namespace may use. */
         public Address(String name, String host, String peerHost) {
             this(name, host, CLIENT_PORT, PEER_PORT, peerHost + ":" + PEER_PORT);
         }

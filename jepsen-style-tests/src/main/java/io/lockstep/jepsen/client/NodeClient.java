@@ -53,7 +53,7 @@ public final class NodeClient implements ClientAdapter {
 
     /** Returns a new client of one of the cluster's nodes. The caller closes it. */
     public static NodeClient of(Cluster cluster, int node) {
-        return new NodeClient(cluster.host(node), Cluster.CLIENT_PORT);
+        return new NodeClient(cluster.host(node), cluster.clientPort());
     }
 
     @Override

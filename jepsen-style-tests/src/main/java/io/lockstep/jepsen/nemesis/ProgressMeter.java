@@ -68,7 +68,7 @@ final class ProgressMeter implements Fault {
     @Override
     public ProblemList begin() throws IOException {
         for (int node : cluster.nodes()) {
-            channels.add(NettyChannelBuilder.forAddress(cluster.host(node), Cluster.CLIENT_PORT)
+            channels.add(NettyChannelBuilder.forAddress(cluster.host(node), cluster.clientPort())
                     .usePlaintext()
                     .build());
             SlowFaults.others(cluster, node)

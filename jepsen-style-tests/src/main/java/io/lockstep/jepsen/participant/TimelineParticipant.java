@@ -50,7 +50,7 @@ public final class TimelineParticipant implements Participant {
     public TimelineParticipant(Cluster cluster) {
         this.cluster = cluster;
         List<String> endpoints = new ArrayList<>();
-        cluster.nodesOfAllSites().forEach(node -> endpoints.add(cluster.host(node) + ":" + Cluster.CLIENT_PORT));
+        cluster.nodesOfAllSites().forEach(node -> endpoints.add(cluster.host(node) + ":" + cluster.clientPort()));
         String[] leaderFirst = endpoints.toArray(String[]::new);
         Collections.reverse(endpoints);
         String[] standbyFirst = endpoints.toArray(String[]::new);

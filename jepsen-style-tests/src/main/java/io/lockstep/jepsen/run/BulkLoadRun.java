@@ -111,7 +111,7 @@ public final class BulkLoadRun {
         List<BulkClient> clients = new ArrayList<>();
         for (int node : cluster.nodes()) {
             if (node != spared) {
-                clients.add(new BulkClient(cluster.host(node), Cluster.CLIENT_PORT, options.valueBytes()));
+                clients.add(new BulkClient(cluster.host(node), cluster.clientPort(), options.valueBytes()));
             }
         }
         Semaphore outstanding = new Semaphore(OUTSTANDING);
@@ -139,7 +139,7 @@ public final class BulkLoadRun {
         for (int node : cluster.nodes()) {
             BitSet found = new BitSet(options.keys());
             ConcurrentLinkedQueue<String> wrong = new ConcurrentLinkedQueue<>();
-            try (BulkClient client = new BulkClient(cluster.host(node), Cluster.CLIENT_PORT, options.valueBytes())) {
+            try (BulkClient client = new BulkClient(cluster.host(node), cluster.clientPort(), options.valueBytes())) {
                 awaitCaughtUp(client, node);
                 client.readBack(options.keys(), found::set, wrong::add);
             } catch (StatusRuntimeException e) {

@@ -58,7 +58,7 @@ final class ClientWorkerPool implements AutoCloseable {
         if (!sessions) {
             int node = 1 + thread % cluster.nodesOfAllSites().size();
             return List.of(
-                    new ClientWorker.Target(node, options.library().connect(cluster.host(node), Cluster.CLIENT_PORT)));
+                    new ClientWorker.Target(node, options.library().connect(cluster.host(node), cluster.clientPort())));
         }
         SessionToken token = new SessionToken();
         boolean keepsToken = !options.staleAsLinearizable();
@@ -68,8 +68,8 @@ final class ClientWorkerPool implements AutoCloseable {
             targets.add(new ClientWorker.Target(
                     node,
                     thread < THREADS / 2
-                            ? new KvClientAdapter(host, Cluster.CLIENT_PORT, token, keepsToken)
-                            : new JetcdAdapter(host, Cluster.CLIENT_PORT, token, keepsToken)));
+                            ? new KvClientAdapter(host, cluster.clientPort(), token, keepsToken)
+                            : new JetcdAdapter(host, cluster.clientPort(), token, keepsToken)));
         }
         return List.copyOf(targets);
     }

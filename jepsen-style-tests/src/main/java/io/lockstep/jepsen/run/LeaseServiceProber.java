@@ -37,7 +37,7 @@ final class LeaseServiceProber implements AutoCloseable {
 
     void start(Cluster cluster) {
         for (int number : cluster.nodesOfAllSites()) {
-            NodeProbe node = new NodeProbe(cluster.host(number), Cluster.CLIENT_PORT);
+            NodeProbe node = new NodeProbe(cluster.host(number), cluster.clientPort());
             nodes.add(node);
             background.repeat("lease-probe-n" + number, PAUSE.toMillis(), () -> probe(node, number));
         }

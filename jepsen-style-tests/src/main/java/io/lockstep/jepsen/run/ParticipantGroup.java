@@ -23,8 +23,6 @@ import java.util.List;
 /** The participants that a workload runs alongside its client threads: watches, leases, locks or recipes. */
 record ParticipantGroup(List<Participant> all) implements AutoCloseable {
     static ParticipantGroup of(TestOptions options, Cluster cluster) {
-        List<String> hosts =
-                cluster.nodesOfAllSites().stream().map(cluster::host).toList();
         long seed = options.seed();
         boolean losesWrites = options.faults().stream().anyMatch(FaultKind::losesWrites);
         return new ParticipantGroup(
@@ -33,45 +31,48 @@ record ParticipantGroup(List<Participant> all) implements AutoCloseable {
                         losesWrites
                                 ? List.of()
                                 : List.of(
-                                        watchers(hosts, StandbyWorkload.SOME_KEY, cluster, seed),
-                                        leases(hosts, seed),
-                                        numbered(hosts, options));
-                    case WatchWorkload.NAME -> List.of(watchers(hosts, WatchWorkload.SOME_KEY, cluster, seed));
-                    case BackgroundWorkload.LEASE -> List.of(leases(hosts, seed).withLateHolders());
-                    case BackgroundWorkload.LOCK -> List.of(locks(hosts, seed));
-                    case BackgroundWorkload.RECIPES -> List.of(recipes(hosts, seed));
-                    case BackgroundWorkload.MANAGED -> List.of(managed(hosts, seed));
-                    case BackgroundWorkload.ONCE -> List.of(numbered(hosts, options));
+                                        watchers(StandbyWorkload.SOME_KEY, cluster, seed),
+                                        leases(cluster, seed),
+                                        numbered(cluster, options));
+                    case WatchWorkload.NAME -> List.of(watchers(WatchWorkload.SOME_KEY, cluster, seed));
+                    case BackgroundWorkload.LEASE ->
+                        List.of(leases(cluster, seed).withLateHolders());
+                    case BackgroundWorkload.LOCK -> List.of(locks(cluster, seed));
+                    case BackgroundWorkload.RECIPES -> List.of(recipes(cluster, seed));
+                    case BackgroundWorkload.MANAGED -> List.of(managed(cluster, seed));
+                    case BackgroundWorkload.ONCE -> List.of(numbered(cluster, options));
                     case BackgroundWorkload.TIMELINES -> List.of(new TimelineParticipant(cluster));
                     case MixWorkload.NAME ->
                         List.of(
-                                watchers(hosts, MixWorkload.SOME_KEY, cluster, seed),
-                                leases(hosts, seed),
-                                locks(hosts, seed));
+                                watchers(MixWorkload.SOME_KEY, cluster, seed),
+                                leases(cluster, seed),
+                                locks(cluster, seed));
                     default -> List.of();
                 });
     }
 
-    private static Participant watchers(List<String> hosts, String someKey, Cluster cluster, long seed) {
+    private static Participant watchers(String someKey, Cluster cluster, long seed) {
         String prefix = someKey.substring(0, someKey.indexOf('/') + 1);
-        return new WatchParticipant(hosts, Cluster.CLIENT_PORT, prefix, someKey, cluster::compactedTo, seed);
+        return new WatchParticipant(cluster.hosts(), cluster.clientPort(), prefix, someKey, cluster::compactedTo, seed);
     }
 
-    private static LeaseParticipant leases(List<String> hosts, long seed) {
-        return new LeaseParticipant(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX + "lease/", seed);
+    private static LeaseParticipant leases(Cluster cluster, long seed) {
+        return new LeaseParticipant(
+                cluster.hosts(), cluster.clientPort(), BackgroundWorkload.OTHERS_PREFIX + "lease/", seed);
     }
 
-    private static Participant locks(List<String> hosts, long seed) {
-        return new LockParticipant(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
+    private static Participant locks(Cluster cluster, long seed) {
+        return new LockParticipant(cluster.hosts(), cluster.clientPort(), BackgroundWorkload.OTHERS_PREFIX, seed);
     }
 
-    private static Participant recipes(List<String> hosts, long seed) {
-        return RecipeParticipant.withOwnLeases(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
+    private static Participant recipes(Cluster cluster, long seed) {
+        return RecipeParticipant.withOwnLeases(
+                cluster.hosts(), cluster.clientPort(), BackgroundWorkload.OTHERS_PREFIX, seed);
     }
 
-    private static Participant numbered(List<String> hosts, TestOptions options) {
-        var members = hosts.stream()
-                .map(host -> new InetSocketAddress(host, Cluster.CLIENT_PORT))
+    private static Participant numbered(Cluster cluster, TestOptions options) {
+        var members = cluster.hosts().stream()
+                .map(host -> new InetSocketAddress(host, cluster.clientPort()))
                 .toList();
         boolean newTimelines = WorkloadCatalog.hasSites(options.workload())
                 || options.faults().stream().anyMatch(fault -> fault.group() == FaultKind.Group.OPERATOR);
@@ -79,8 +80,8 @@ record ParticipantGroup(List<Participant> all) implements AutoCloseable {
                 new NumberedWriteRunner(members, BackgroundWorkload.OTHERS_PREFIX, options.seed()), newTimelines);
     }
 
-    private static Participant managed(List<String> hosts, long seed) {
-        return RecipeParticipant.managed(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
+    private static Participant managed(Cluster cluster, long seed) {
+        return RecipeParticipant.managed(cluster.hosts(), cluster.clientPort(), BackgroundWorkload.OTHERS_PREFIX, seed);
     }
 
     boolean holdLeases() {

@@ -286,16 +286,13 @@ public final class TestRun {
      */
     private EventLogRecorder logRecorder(Cluster cluster) {
         if (cluster.shares() || WorkloadCatalog.losesHistory(workload.name())) {
-            return new EventLogRecorder(List.of(), Cluster.CLIENT_PORT);
+            return new EventLogRecorder(List.of(), cluster.clientPort());
         }
         if (cluster.hasStandby()) {
-            List<String> hosts =
-                    cluster.nodesOfAllSites().stream().map(cluster::host).toList();
-            return new EventLogRecorder(hosts, cluster.size(), Cluster.CLIENT_PORT, () -> promotions);
+            return new EventLogRecorder(cluster.hosts(), cluster.size(), cluster.clientPort(), () -> promotions);
         }
         boolean forgets = options.faults().contains(FaultKind.COMPACTION) || workload.needsEventLogRecorder();
-        List<Integer> nodes = forgets ? cluster.nodes() : List.of();
-        return new EventLogRecorder(nodes.stream().map(cluster::host).toList(), Cluster.CLIENT_PORT);
+        return new EventLogRecorder(forgets ? cluster.hosts() : List.of(), cluster.clientPort());
     }
 
     /** Saves the participants' records, so that {@code kv jepsen check} can use them, and checks them. */

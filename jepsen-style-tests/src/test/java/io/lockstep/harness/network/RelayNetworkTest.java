@@ -2,13 +2,15 @@ package io.lockstep.harness.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.client.Endpoint;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
 import io.lockstep.harness.process.ClusterFeature;
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.LockstepServer;
-import io.lockstep.harness.server.ServerKind;
+import io.lockstep.node.base.relay.TcpRelay;
+import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,9 +48,10 @@ final class RelayNetworkTest {
             return List.of(ProcessHandle.current().pid());
         };
         RunResources run = RunResources.claim();
-        int port = ServerKind.Address.PEER_PORT;
         try (RelayNetwork network = new RelayNetwork(run, 1, processes);
-                ServerSocket member = new ServerSocket(port, 1, InetAddress.getByName(run.loopback(1)))) {
+                ServerSocket member =
+                        new ServerSocket(network.address(1).peerPort(), 1, InetAddress.getByName(run.loopback(1)))) {
+            int port = member.getLocalPort();
             network.up();
             member.setSoTimeout(1_000);
             for (int relayed = 0; relayed < 3 && !Thread.currentThread().isInterrupted(); ) {
@@ -67,6 +71,42 @@ final class RelayNetworkTest {
         }
 
         assertThat(listings).hasValue(0);
+    }
+
+    @Test
+    void start_whileAnotherServerHoldsTheClientPort_failsWhenTheMemberExits() throws IOException {
+        Cluster.Spec spec =
+                new Cluster.Spec(LockstepServer.onClassPath(List.of()), 1, logs, Set.of(ClusterFeature.RELAYS));
+        try (EmbeddedCluster other = EmbeddedCluster.start(1);
+                Cluster cluster = Cluster.start(spec)) {
+            cluster.kill(cluster.nodes());
+            Endpoint target = Endpoint.parse(other.endpoint(0));
+            try (TcpRelay _ = new TcpRelay(
+                    new InetSocketAddress(cluster.host(1), cluster.clientPort()),
+                    new InetSocketAddress(target.host(), target.port()),
+                    _ -> Optional.of(new TcpRelay.Gates(_ -> {}, _ -> {})))) {
+                assertThat(Wait.until(
+                                TIMEOUT, 50, () -> cluster.health().leader().isPresent()))
+                        .isTrue();
+                cluster.start(cluster.nodes());
+
+                assertThat(cluster.awaitStart(TIMEOUT).messages()).containsExactly("exited unexpectedly: nodes [1]");
+            }
+        }
+    }
+
+    @Test
+    void members_onTheLoopback_useNoPortThatAnotherServerMayHold() throws IOException {
+        RunResources run = RunResources.claim();
+        try (RelayNetwork one = new RelayNetwork(run, 1, _ -> List.of());
+                RelayNetwork another = new RelayNetwork(run, 1, _ -> List.of())) {
+            assertThat(Stream.of(one.address(1), another.address(1))
+                            .flatMap(address -> Stream.of(address.clientPort(), address.peerPort())))
+                    .doesNotHaveDuplicates()
+                    .doesNotContain(2379, 2380);
+        } finally {
+            run.remove();
+        }
     }
 
     @Test

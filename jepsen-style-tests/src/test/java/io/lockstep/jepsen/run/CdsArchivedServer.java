@@ -1,10 +1,10 @@
 package io.lockstep.jepsen.run;
 
-import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeProbe;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.harness.server.ServerKind;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.File;
 import java.io.IOException;
@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,15 +53,16 @@ final class CdsArchivedServer {
 
     /** Runs a node alone until it has taken a write, and stops it cleanly, which is when the JVM writes the archive. */
     private static void rehearse(ServerKind server) throws IOException {
-        ThreadLocalRandom random = ThreadLocalRandom.current();
-        String host = "127.17." + random.nextInt(256) + "." + (1 + random.nextInt(254));
-        ServerKind.Address alone = new ServerKind.Address("n1", host, host);
+        String host = "127.0.0.1";
+        int peerPort = TestPortAllocator.take();
+        ServerKind.Address alone =
+                new ServerKind.Address("n1", host, TestPortAllocator.take(), peerPort, host + ":" + peerPort);
         Path data = Files.createTempDirectory("lockstep-rehearsal");
         ServerProcess node = ServerProcess.start(
                 new ProcessBuilder(
                         server.command(new ServerKind.Launch(alone, List.of(alone), "rehearsal", data, false))),
                 data.resolve("log"));
-        try (NodeProbe probe = new NodeProbe(host, Cluster.CLIENT_PORT)) {
+        try (NodeProbe probe = new NodeProbe(host, alone.clientPort())) {
             node.awaitReady(probe::acknowledgesWrite, TIMEOUT);
             node.stop(TIMEOUT);
         } catch (InterruptedException e) {
