@@ -47,6 +47,7 @@ final class SharingSiteSetup {
 
     /** Shares the prefix with the first site and its peers, and prints the commands that make a conflict. */
     void share(String prefix, ShareOptions asked) throws IOException {
+        StandbySiteSetup.requireSource(site, "share with", console);
         LocalSite first = site.withName(LocalSite.FIRST);
         try (KvClient here = StandbySiteSetup.client(site, console);
                 KvClient there = StandbySiteSetup.client(first, console);

@@ -18,6 +18,7 @@ import io.lockstep.client.SiteStatus.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -40,13 +41,19 @@ final class StandbySiteSetup {
         return site.withName(LocalSite.FIRST);
     }
 
-    /** Fails unless the first site is running, since a further site follows it or shares a prefix with it. */
+    /** Fails unless the first site is running, and no other server has taken the port of one of its nodes. */
     static void requireSource(LocalSite site, String need, Console console) throws IOException {
         LocalSite first = first(site);
         try (LocalCluster source = LocalCluster.openReadOnly(first, console)) {
             if (source.nodes().stream().allMatch(node -> node.pid().isEmpty())) {
                 throw new CommandFailed("site " + site.name() + " needs to " + need + " site " + first.name()
                         + ", which does not run: start that with " + first.command("up"));
+            }
+            for (LocalNode node : source.nodes()) {
+                Optional<String> taken = node.pid().isEmpty() ? node.portTaken() : Optional.empty();
+                if (taken.isPresent()) {
+                    throw new CommandFailed("at site " + first.name() + ", " + taken.get() + ": stop it");
+                }
             }
         }
     }
@@ -93,6 +100,7 @@ final class StandbySiteSetup {
 
     /** Returns the endpoints to follow. After a switch, the first site is itself a standby of another site. */
     private List<Endpoint> source(SiteStatusReader statusReader) throws IOException {
+        requireSource(site, "follow", console);
         try (KvClient first = client(first(site), console)) {
             return statusReader.of(first).status().source().map(Site::endpoints).orElse(first.endpoints());
         }
