@@ -27,6 +27,7 @@ import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.datadir.restore.BackupRestorer;
+import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.site.FinishUpgradeRequest;
 import io.lockstep.proto.site.SitesGrpc;
 import java.io.IOException;
@@ -58,7 +59,8 @@ import org.junit.jupiter.params.provider.CsvSource;
     "0.5.0, /stored-by-99c97de.zip.gz, 4",
     "0.6.0, /stored-by-ffa0031.zip.gz, 4",
     "0.7.0, /stored-by-b35720a.zip.gz, 5",
-    "0.8.0, /stored-by-90336de.zip.gz, 6"
+    "0.8.0, /stored-by-90336de.zip.gz, 6",
+    "0.9.0, /stored-by-b1db35f.zip.gz, 7"
 })
 class StoredDataTest {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
@@ -67,8 +69,6 @@ class StoredDataTest {
     private static final int HASH_BEFORE = 1_199_852_523;
 
     private static final int HASH_AFTER = -1_438_247_102;
-
-    private static final int LEVEL_OF_PREVIOUS_RELEASE = 6;
 
     @Parameter(0)
     String version;
@@ -206,7 +206,7 @@ class StoredDataTest {
 
     /** Data of the previous release keeps its level until the upgrade is finished. Older data has no way back. */
     static void canGoBackToThePreviousRelease(Channel channel, int storedLevel) {
-        if (storedLevel == LEVEL_OF_PREVIOUS_RELEASE) {
+        if (storedLevel == FeatureLevel.FLOOR) {
             StatusResponse status = MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
             assertThat(status.getFeatureLevel()).isEqualTo(storedLevel);
         }

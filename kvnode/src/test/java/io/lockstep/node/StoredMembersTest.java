@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("full")
 @ParameterizedClass(name = "{0}")
-@ValueSource(strings = "/stored-by-90336de.zip.gz")
+@ValueSource(strings = {"/stored-by-90336de.zip.gz", "/stored-by-b1db35f.zip.gz"})
 class StoredMembersTest {
     /** The address with which an embedded node bootstraps. Its first label is random. */
     private static final String RAFT_ADDRESS = "*.invalid:1";

@@ -59,10 +59,12 @@ final class StoredSample {
         StoredSites.write(folder);
         StoredMembers.write(folder);
         StoredArchive.write(folder);
+        StoredGap.write(folder);
         List<String> parts = new ArrayList<>(List.of("backup.db", "stopped", "killed"));
         parts.addAll(StoredSites.PARTS);
         parts.addAll(StoredMembers.PARTS);
         parts.addAll(StoredArchive.PARTS);
+        parts.addAll(StoredGap.PARTS);
         pack(folder, parts, Path.of(arguments[0]));
         System.exit(0);
     }

@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
     "/stored-by-99c97de.zip.gz, 4",
     "/stored-by-ffa0031.zip.gz, 4",
     "/stored-by-b35720a.zip.gz, 5",
-    "/stored-by-90336de.zip.gz, 6"
+    "/stored-by-90336de.zip.gz, 6",
+    "/stored-by-b1db35f.zip.gz, 7"
 })
 class StoredSitesTest {
     private static final List<String> CONFLICT = List.of("carts/ada=pen at b", "carts/ada=tea at a");

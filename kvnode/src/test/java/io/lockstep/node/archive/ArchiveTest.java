@@ -840,7 +840,8 @@ final class ArchiveTest {
                 "/stored-by-99c97de.zip.gz",
                 "/stored-by-ffa0031.zip.gz",
                 "/stored-by-b35720a.zip.gz",
-                "/stored-by-90336de.zip.gz"
+                "/stored-by-90336de.zip.gz",
+                "/stored-by-b1db35f.zip.gz"
             })
     void encryptedArchiveOfARelease_isReplayedToTheSameState(String sample) throws IOException {
         try (ZipInputStream in =

@@ -19,6 +19,9 @@ import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.state.apply.StateRestorer.Cause;
+import io.lockstep.node.state.apply.StateRestorer.Changes;
+import io.lockstep.node.state.apply.StateRestorer.Jump;
 import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
@@ -39,19 +42,21 @@ import io.lockstep.proto.site.Site;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every row that a few commands leave, byte by byte as the releases leave them: members of two versions run side by side, send each other
  * their states, and go back. So {@code state-format-2.txt} (release 0.1.0), {@code state-format-3.txt} (0.2.0),
- * {@code state-format-4.txt} (0.3.0), {@code state-format-5.txt} (0.4.0 to 0.6.0), {@code state-format-6.txt} (0.7.0)
- * and {@code state-format-7.txt} (0.8.0) do not change. A new layout comes with a new feature level, and with a file of its own here.
+ * {@code state-format-4.txt} (0.3.0), {@code state-format-5.txt} (0.4.0 to 0.6.0), {@code state-format-6.txt} (0.7.0),
+ * {@code state-format-7.txt} (0.8.0) and {@code state-format-8.txt} (0.9.0) do not change. A new layout comes with a new feature level, and with a file of its own here.
  */
 class StateLayoutTest {
     private static final byte[] FIRST = new byte[0];
@@ -156,6 +161,38 @@ class StateLayoutTest {
     @Test
     void state_ofCommandsOfTheSixthLevel_isLaidOutAsItsReleaseHasIt() throws IOException {
         assertThat(rowsAfter(6, SIXTH_LEVEL)).isEqualTo(read("/state-format-7.txt"));
+    }
+
+    @Test
+    void state_withAGapOfTheSeventhLevel_isLaidOutAsItsReleaseHasIt() throws IOException {
+        assertThat(rowsAfterRestore()).isEqualTo(read("/state-format-8.txt"));
+    }
+
+    /** A state is restored, and its first entry jumps to the leader's time. */
+    private String rowsAfterRestore() throws IOException {
+        Path backup = temp.resolve("backup");
+        try (StateHarness original = new StateHarness(temp.resolve("original"))) {
+            original.timeMillis = 1_000_000;
+            original.run(7, put("before", "v")).requireAccepted();
+            original.state.checkpoint(backup);
+        }
+        Path directory = temp.resolve("state");
+        StateRestorer.make(
+                directory,
+                database -> {
+                    try (Stream<Path> files = Files.list(backup)) {
+                        for (Path file : files.toList()) {
+                            Files.copy(file, database.resolve(file.getFileName()));
+                        }
+                    }
+                },
+                new Changes(
+                        StateHarness.CLUSTER, StateHarness.founders(), 0, Jump.BY_LEADER, List.of(), Cause.RESTORED));
+        try (StateHarness restored = new StateHarness(directory)) {
+            restored.timeMillis = 2_000_000;
+            restored.run(7, put("after", "v")).requireAccepted();
+        }
+        return rows(StateDirectory.open(directory).current().orElseThrow());
     }
 
     private String rowsAfter(int level, List<String> commands) throws IOException {
