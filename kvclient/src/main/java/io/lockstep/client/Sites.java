@@ -214,8 +214,8 @@ public final class Sites {
     }
 
     /**
-     * Makes an upgraded cluster use the newest feature level. Its members can't go back to an
-     * older release afterwards. The call is refused until all members are upgraded.
+     * Makes an upgraded cluster use the newest feature level. Its members can't go back to a release that lacks
+     * that level afterwards. The call is refused until all members support it.
      */
     public CompletableFuture<SiteStatus> finishUpgrade() {
         return caller.forUser(

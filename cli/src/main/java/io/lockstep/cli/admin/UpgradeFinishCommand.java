@@ -22,8 +22,8 @@ import picocli.CommandLine.Command;
         description = "Enables the new release's remaining features, after all members are upgraded.",
         footer = {
             "",
-            "Afterwards no member can go back to an older release. The command is refused until all members are"
-                    + " upgraded.",
+            "Afterwards no member can go back to a release that lacks these features. The command is refused until"
+                    + " all members have them.",
             "",
             "Examples:",
             "  kv upgrade finish --endpoints 10.0.0.1:2379"
@@ -46,7 +46,7 @@ final class UpgradeFinishCommand extends ClientCommand {
             }
             throw failed;
         }
-        out.line("the upgrade is finished: members can't go back to an older release");
+        out.line("the upgrade is finished: members can't go back to a release that lacks the cluster's feature level");
         return CommandFailed.DONE;
     }
 

@@ -156,9 +156,10 @@ final class BelowFloorUpgradeTest {
     /** Returns a cluster of the latest release whose upgrade from the first one was never finished. */
     private UpgradedSite startUnfinished(ClassLoader latest) throws Exception {
         UpgradedSite cluster = start(classes(Release.V0_1_0));
+        cluster.stop();
         cluster.runRelease(latest);
         cluster.awaitWrites(WRITES_A_STEP);
-        assertThat(cluster.featureLevel()).isEqualTo(FeatureLevel.FIRST);
+        assertThat(cluster.featureLevel()).isLessThan(FeatureLevel.FLOOR);
         return cluster;
     }
 

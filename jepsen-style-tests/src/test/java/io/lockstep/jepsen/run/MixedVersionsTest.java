@@ -110,7 +110,7 @@ final class MixedVersionsTest {
         Runnable retry = grantOnce();
         for (String version : List.of(TODAY, RELEASED, TODAY)) {
             for (int member = 0; member < MEMBERS; member++) {
-                if (version.equals(TODAY) && member > 0) {
+                if (Release.HAS_NEWER_LEVEL && version.equals(TODAY) && member > 0) {
                     assertThatThrownBy(() -> useNewestLevel(0)).hasMessageContaining(NOT_YET);
                 }
                 nodes[member].close();
@@ -130,7 +130,13 @@ final class MixedVersionsTest {
         // The last one may not have said yet what it can execute.
         until(() -> useNewestLevel(0));
         nodes[0].close();
-        assertThatThrownBy(() -> start(0, RELEASED)).hasMessageContaining(Release.REFUSAL);
+        if (Release.HAS_NEWER_LEVEL) {
+            assertThatThrownBy(() -> start(0, RELEASED)).hasMessageContaining(Release.REFUSAL);
+        } else {
+            start(0, RELEASED);
+            compare();
+            nodes[0].close();
+        }
         start(0, TODAY);
         compare();
         retry.run();

@@ -25,12 +25,19 @@ enum Release {
     V0_5_0("0.5.0", "99c97de"),
     V0_6_0("0.6.0", "ffa0031"),
     V0_7_0("0.7.0", "b35720a"),
-    V0_8_0("0.8.0", "90336de");
+    V0_8_0("0.8.0", "90336de"),
+    V0_9_0("0.9.0", "b1db35f");
 
     /** Running members are upgraded from this release, whose feature level is today's floor. The others need a full stop. */
-    static final Release LATEST = V0_8_0;
+    static final Release LATEST = V0_9_0;
 
-    /** What a node of {@link #LATEST} says of data at today's feature level. */
+    /**
+     * Whether today's version has a feature level that {@link #LATEST} lacks. Until it has, finishing an upgrade changes
+     * nothing, and members can still go back.
+     */
+    static final boolean HAS_NEWER_LEVEL = FeatureLevel.SUPPORTED > FeatureLevel.FLOOR;
+
+    /** What a node of {@link #LATEST} says of data at such a level. */
     static final String REFUSAL = "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format";
 
     /** See {@link NewestFeatureLevelDecorator}. */

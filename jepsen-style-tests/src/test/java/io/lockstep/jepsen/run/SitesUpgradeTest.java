@@ -110,7 +110,12 @@ final class SitesUpgradeTest {
         assertFollowsAndShares(peer);
         assertThat(a.featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
 
-        assertThatThrownBy(() -> a.runRelease(released, 0)).hasMessageContaining(Release.REFUSAL);
+        if (Release.HAS_NEWER_LEVEL) {
+            assertThatThrownBy(() -> a.runRelease(released, 0)).hasMessageContaining(Release.REFUSAL);
+        } else {
+            a.runRelease(released, 0);
+            assertFollowsAndShares(peer);
+        }
         // One of these restarts ends the leader's term, so the released sites also meet a term of the new level.
         for (int member = 0; member < MEMBERS; member++) {
             a.runToday(member);
@@ -161,7 +166,7 @@ final class SitesUpgradeTest {
         b.awaitWrites(WRITES_A_STEP);
     }
 
-    /** Data of the first release stays at level 1 while the latest release runs it. */
+    /** The latest release raises data of the first one only to its own floor, which is below today's. */
     @Test
     void source_belowTheFloor_isRefusedUntilItsUpgradeIsFinished() throws Exception {
         released = Release.LATEST.classes();

@@ -79,12 +79,16 @@ final class UpgradeTest {
                     cluster.nodes().forEach(node -> change(cluster, node, release.version, released));
                     for (int node : cluster.nodes()) {
                         change(cluster, node, "today", today);
-                        if (node < cluster.size()) {
+                        if (Release.HAS_NEWER_LEVEL && node < cluster.size()) {
                             assertThatThrownBy(() -> useNewest(cluster, node)).hasMessageContaining(NOT_YET);
                         }
                     }
                     useNewest(cluster, 1);
-                    refusesToGoBack(cluster, released, today);
+                    if (Release.HAS_NEWER_LEVEL) {
+                        refusesToGoBack(cluster, released, today);
+                    } else {
+                        change(cluster, 1, release.version, released);
+                    }
                 },
                 System.out::println);
         System.out.println(table(stages, runResult.history()) + TextReport.of(runResult));

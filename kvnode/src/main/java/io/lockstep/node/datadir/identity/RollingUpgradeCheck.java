@@ -1,6 +1,7 @@
 package io.lockstep.node.datadir.identity;
 
 import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.base.version.ReleaseNumber;
 import io.lockstep.node.base.version.Version;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.raft.PeerAddress;
@@ -56,9 +57,11 @@ public final class RollingUpgradeCheck {
             throw new RaftStartException("a rolling upgrade needs feature level " + FeatureLevel.FLOOR + ", but "
                     + directory + " has a lower one, and the member at "
                     + older.get().hostPort()
-                    + " still runs an older release. Nothing was changed. Start this member with 0.8.0. Once all members"
-                    + " run 0.8.0 and are ready, run \"kv upgrade finish\" with the kv of 0.8.0, unless that is done, and"
-                    + " upgrade again. Or accept an outage: stop all members, and then start them with "
+                    + " still runs an older release. Nothing was changed. Start this member with its old release."
+                    + " Once all members run " + ReleaseNumber.PREVIOUS
+                    + " and are ready, run \"kv upgrade finish\" with"
+                    + " the kv of that release, unless that is done, and upgrade again."
+                    + " Or accept an outage: stop all members, and then start them with "
                     + Version.TEXT);
         }
     }

@@ -1,6 +1,7 @@
 package io.lockstep.node.raft.bootstrap;
 
 import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.base.version.ReleaseNumber;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftStartException;
@@ -71,7 +72,7 @@ public record ClusterProber(List<PeerAddress> members, Optional<PeerTls> tls) {
     public Optional<PeerAddress> withOlderRelease() {
         return first(
                 JoinRequest.newBuilder().setProbe(true).build(),
-                reply -> reply.getProductVersion().equals(JoinClient.OLDER_RELEASE));
+                reply -> ReleaseNumber.own().isNewerThan(reply.getProductVersion()));
     }
 
     private Optional<PeerAddress> first(JoinRequest request, Predicate<JoinReply> matches) {

@@ -1,6 +1,7 @@
 package io.lockstep.node.raft.transport;
 
 import com.google.common.collect.Iterables;
+import io.lockstep.node.base.version.ReleaseNumber;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerRoute;
@@ -25,9 +26,6 @@ final class Handshake {
 
     /** The reason for refusing a stream temporarily. The other member may retry without backing off. */
     static final String NOT_YET = "it is not known yet whether this member belongs here";
-
-    /** The releases before the previous one. They can't execute the lowest feature level at which a cluster serves. */
-    private static final Pattern TOO_OLD = Pattern.compile("0\\.[1-7]\\..*");
 
     private static final Pattern HOST_PORT = Pattern.compile("[\\w.:\\[\\]-]{1,300}");
 
@@ -74,8 +72,9 @@ final class Handshake {
         return tooOld != null ? tooOld : verifier.objection(peer, reply.getTestimony());
     }
 
+    /** The releases before the previous one can't execute the lowest feature level at which a cluster serves. */
     private @Nullable String refusalOfRelease(long memberId, String version) {
-        return TOO_OLD.matcher(version).matches()
+        return ReleaseNumber.PREVIOUS.isNewerThan(version)
                 ? "member " + Long.toHexString(memberId) + " runs " + version + ", which is too old for "
                         + config.productVersion() + ": stop all members that run an older release than "
                         + config.productVersion() + ", and then start them with that release"
@@ -206,7 +205,6 @@ final class Handshake {
 
     private HelloReply.Builder reply(boolean accepted, String refusal, boolean removed) {
         return HelloReply.newBuilder()
-                .setAcknowledgesData(true)
                 .setAccepted(accepted)
                 .setRefusal(refusal)
                 .setRemoved(removed)

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends a join request to one member of a running cluster, asking the cluster to accept this node. The call blocks. */
 public final class JoinClient {
     /** The product version in the reply of a member that names none. It is empty only if no member has replied. */
-    public static final String OLDER_RELEASE = "0.8.0 or older";
+    private static final String OLDER_RELEASE = "0.8.0 or older";
 
     private static final String HTTP_1_IN_HEX = HexFormat.of().formatHex("HTTP/".getBytes(StandardCharsets.US_ASCII));
 

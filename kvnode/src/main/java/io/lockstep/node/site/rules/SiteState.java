@@ -1,5 +1,6 @@
 package io.lockstep.node.site.rules;
 
+import io.lockstep.node.base.version.ReleaseNumber;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.FollowTerms;
@@ -39,7 +40,7 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
         return record.getTimelinesList();
     }
 
-    /** Returns the site's protection. Of release 0.8.0 or an etcd, only its users are known. */
+    /** Returns the site's protection. Of an etcd, or of a release before 0.9.0, only its users are known. */
     public Protection protection() {
         return fitness.getProtection().toBuilder()
                 .setUsers(fitness.getAuthEnabled())
@@ -83,8 +84,9 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
     public Optional<String> tooOld() {
         return isEtcd || fitness.getFeatureLevel() >= FeatureLevel.FLOOR
                 ? Optional.empty()
-                : Optional.of(name() + " is below feature level " + FeatureLevel.FLOOR + ": if it runs 0.8.0, run "
-                        + SuggestedCliCommands.finishUpgrade(site) + " with the kv of 0.8.0; otherwise upgrade it");
+                : Optional.of(name() + " is below feature level " + FeatureLevel.FLOOR + ": if it runs "
+                        + ReleaseNumber.PREVIOUS + ", run " + SuggestedCliCommands.finishUpgrade(site)
+                        + " with the kv of that release; otherwise upgrade it");
     }
 
     History history() {

@@ -34,8 +34,8 @@ final class LinkFailureClassifier {
     static LinkFailure ofPageWithoutHead(Peer peer) {
         return of(
                 Kind.REFUSED,
-                name(peer) + " sends no term ids. If this lasts, its feature level is too low: if it runs 0.8.0, run"
-                        + " kv upgrade finish there with the kv of 0.8.0; otherwise upgrade it");
+                name(peer) + " sends no term ids. If this lasts, its feature level is too low: upgrade it, or run"
+                        + " kv upgrade finish there with the kv of its release");
     }
 
     static LinkFailure ofExposure(Peer peer, String exposure) {

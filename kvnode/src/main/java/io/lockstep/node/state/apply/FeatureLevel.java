@@ -20,14 +20,14 @@ public final class FeatureLevel {
      * every entry, so its first entry raises a lower level. That needs only a majority, and is safe because members
      * refuse peers whose release lacks this level. Lower levels occur only in stored data: see {@link ExecutionRules}.
      */
-    public static final int FLOOR = 6;
+    public static final int FLOOR = 7;
 
     /** The level from which a restored or recovered cluster skips revisions without compacting its history. */
     public static final int GAPS = 7;
 
     /**
      * The highest level that this software can execute. It is raised once per release, with the first command that
-     * needs it.
+     * needs it. Until then it equals the floor.
      */
     public static final int SUPPORTED = 7;
 

@@ -144,7 +144,7 @@ public final class StateRestorer {
                 new SiteRestoreRules(StateMetadataRows.site(database), found.clusterId(), before.current());
         boolean isForced = changes.cause() == Cause.FORCED;
         long skipped = isForced && !SiteRestoreRules.maySkip(site.now()) ? 0 : changes.bumpRevisions();
-        // A recovery keeps the format, so that the previous release can still run the recovered cluster.
+        // A recovery keeps the format, so that the release that wrote the data can still run the recovered cluster.
         boolean leavesGap = changes.jump() == Jump.KEEPS_HISTORY && skipped > 0 && found.format() >= GAPS_FORMAT;
         SiteRecord record = site(site, skipped, changes, leavesGap);
         // The users in a leading site's backup are the source's, and would otherwise outlive their deletion there.

@@ -361,16 +361,16 @@ class PeerTransportTest {
 
     @Test
     void peerOfAReleaseBeforeThePreviousOne_isRefusedWithTheSteps() throws Exception {
-        PeerTransport old = start(one, "0.7.0");
-        start(two, "0.9.0");
+        PeerTransport old = start(one, "0.8.0");
+        start(two, "0.10.0");
         await().atMost(TIMEOUT).until(() -> refusal(old) != null);
-        assertThat(refusal(old)).contains("member 1 runs 0.7.0", "stop all members", "than 0.9.0");
+        assertThat(refusal(old)).contains("member 1 runs 0.8.0", "stop all members", "than 0.10.0");
         assertThat(old.isUsable(2)).isFalse();
     }
 
     @Test
     void peerOfAReleaseBeforeThePreviousOne_isNotUsedAlthoughItAccepts() throws Exception {
-        PeerTransport caller = start(one, "0.9.0");
+        PeerTransport caller = start(one, "0.10.0");
         start(two, "0.3.0-SNAPSHOT");
         await().atMost(TIMEOUT).until(() -> refusal(caller) != null);
         assertThat(refusal(caller)).contains("member 2 runs 0.3.0-SNAPSHOT", "stop all members");

@@ -22,10 +22,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Commands that need a higher feature level than the floor: see {@link FakeLog#neededBy}. */
 class NewerCommandTest {
@@ -120,8 +122,20 @@ class NewerCommandTest {
         assertThat(log.featureLevels).as("an announcement, and one entry").containsExactly(FLOOR, NEXT + 1);
     }
 
+    static Stream<Arguments> firstLevels() {
+        int newest = FeatureLevel.SUPPORTED;
+        return Stream.of(
+                Arguments.of(0, 1, FLOOR),
+                Arguments.of(0, 0, FLOOR),
+                Arguments.of(0, NEXT, FLOOR),
+                Arguments.of(FLOOR - 1, NEXT, FLOOR),
+                Arguments.of(newest, 0, newest),
+                Arguments.of(newest + 1, 0, newest),
+                Arguments.of(newest, FLOOR, FLOOR));
+    }
+
     @ParameterizedTest(name = "bootstrapped at {0}, the other member has published {1}: level {2}")
-    @CsvSource({"0, 1, 6", "0, 0, 6", "0, 7, 6", "4, 7, 6", "7, 0, 7", "7, 6, 6"})
+    @MethodSource("firstLevels")
     void firstEntry_atALowerLevel_raisesItWithoutWaitingForTheOtherMember(int bootstrapLevel, int other, int level) {
         otherKnows(other);
         log.bootstrapLevel = bootstrapLevel;

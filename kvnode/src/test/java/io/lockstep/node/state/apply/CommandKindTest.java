@@ -11,10 +11,13 @@ import io.lockstep.api.AuthRoleGrantPermissionRequest;
 import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.AuthUserGrantRoleRequest;
 import io.lockstep.api.auth.Permission;
+import io.lockstep.node.LatestRelease;
+import io.lockstep.node.base.version.ReleaseNumber;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,49 +30,48 @@ class CommandKindTest {
      * feature level it needs.
      */
     private static final String TABLE = """
-        PUT                     keys     WRITES   258 6
-        DELETE_RANGE            keys     WRITES     0 6
-        TXN                     user     WRITES     0 6
-        COMPACTION              root     KEYS       0 6
+        PUT                     keys     WRITES   258 7
+        DELETE_RANGE            keys     WRITES     0 7
+        TXN                     user     WRITES     0 7
+        COMPACTION              root     KEYS       0 7
         PUBLISH_MEMBER          anybody  CLUSTER    0 1
-        LEASE_GRANT             user     KEYS      64 6
-        LEASE_REVOKE            user     KEYS       0 6
-        RENEW_LEASES            anybody  OTHER      0 6
-        EXPIRE_LEASE            anybody  KEYS       0 6
-        ALARM                   root     CLUSTER    0 6
-        ADD_MEMBER              root     CLUSTER    0 6
-        REMOVE_MEMBER           root     CLUSTER    0 6
-        UPDATE_MEMBER           root     CLUSTER    0 6
-        PROMOTE_MEMBER          root     CLUSTER    0 6
-        ADVANCE_MEMBER          anybody  CLUSTER    0 6
-        AUTH_ENABLE             root     USERS      0 6
-        AUTH_DISABLE            root     USERS      0 6
-        LOG_IN                  anybody  OTHER      0 6
-        USER_ADD                root     USERS      0 6
-        USER_CHANGE_PASSWORD    root     USERS      0 6
-        USER_DELETE             root     USERS      0 6
-        USER_GRANT_ROLE         root     USERS      0 6
-        USER_REVOKE_ROLE        root     USERS      0 6
-        ROLE_ADD                root     USERS      0 6
-        ROLE_DELETE             root     USERS      0 6
-        ROLE_GRANT_PERMISSION   root     USERS      0 6
-        ROLE_REVOKE_PERMISSION  root     USERS      0 6
-        SET_SITE                root     CLUSTER    0 6
-        FOLLOW                  anybody  KEYS       0 6
-        PLACE                   anybody  KEYS       0 6
-        COPY_USERS              anybody  OTHER      0 6
-        INHERIT                 anybody  KEYS       0 6
-        CHANGE_SHARE            root     CLUSTER    0 6
-        MERGE_PAGE              anybody  KEYS       0 6
-        TEND_SHARE              anybody  KEYS       0 6
-        RESOLVE                 keys     KEYS     258 6
-        BATCH                   user     KEYS       0 6
-        FORGET_WRITERS          anybody  OTHER      0 6
-        ADD                     keys     WRITES   257 6
+        LEASE_GRANT             user     KEYS      64 7
+        LEASE_REVOKE            user     KEYS       0 7
+        RENEW_LEASES            anybody  OTHER      0 7
+        EXPIRE_LEASE            anybody  KEYS       0 7
+        ALARM                   root     CLUSTER    0 7
+        ADD_MEMBER              root     CLUSTER    0 7
+        REMOVE_MEMBER           root     CLUSTER    0 7
+        UPDATE_MEMBER           root     CLUSTER    0 7
+        PROMOTE_MEMBER          root     CLUSTER    0 7
+        ADVANCE_MEMBER          anybody  CLUSTER    0 7
+        AUTH_ENABLE             root     USERS      0 7
+        AUTH_DISABLE            root     USERS      0 7
+        LOG_IN                  anybody  OTHER      0 7
+        USER_ADD                root     USERS      0 7
+        USER_CHANGE_PASSWORD    root     USERS      0 7
+        USER_DELETE             root     USERS      0 7
+        USER_GRANT_ROLE         root     USERS      0 7
+        USER_REVOKE_ROLE        root     USERS      0 7
+        ROLE_ADD                root     USERS      0 7
+        ROLE_DELETE             root     USERS      0 7
+        ROLE_GRANT_PERMISSION   root     USERS      0 7
+        ROLE_REVOKE_PERMISSION  root     USERS      0 7
+        SET_SITE                root     CLUSTER    0 7
+        FOLLOW                  anybody  KEYS       0 7
+        PLACE                   anybody  KEYS       0 7
+        COPY_USERS              anybody  OTHER      0 7
+        INHERIT                 anybody  KEYS       0 7
+        CHANGE_SHARE            root     CLUSTER    0 7
+        MERGE_PAGE              anybody  KEYS       0 7
+        TEND_SHARE              anybody  KEYS       0 7
+        RESOLVE                 keys     KEYS     258 7
+        BATCH                   user     KEYS       0 7
+        FORGET_WRITERS          anybody  OTHER      0 7
+        ADD                     keys     WRITES   257 7
         """;
 
     private static final int LAST_RELEASED_FIELD = Command.ADD_FIELD_NUMBER;
-    private static final int RELEASED_LEVEL = 6;
 
     @TempDir
     Path temp;
@@ -85,13 +87,21 @@ class CommandKindTest {
 
     /** A member of a released version would stop at such a command. */
     @Test
-    void commandThatNoReleaseKnows_needsAHigherLevel_whichThisVersionSupports() {
+    void commandThatNoReleaseKnows_needsAHigherLevel_whichThisVersionSupports() throws IOException {
+        int releasedLevel = LatestRelease.read().featureLevel();
         assertThat(Command.getDescriptor().getOneofs().get(0).getFields())
                 .filteredOn(field -> field.getNumber() > LAST_RELEASED_FIELD)
                 .allSatisfy(field -> assertThat(FeatureLevel.neededBy(sample(field)))
                         .as("the level of %s", field.getName())
-                        .isGreaterThan(RELEASED_LEVEL)
+                        .isGreaterThan(releasedLevel)
                         .isLessThanOrEqualTo(FeatureLevel.SUPPORTED));
+    }
+
+    @Test
+    void floor_isTheLevelOfTheLatestRelease_whichIsTheOldestThatMembersWorkWith() throws IOException {
+        LatestRelease latest = LatestRelease.read();
+        assertThat(FeatureLevel.FLOOR).as("the level of %s", latest.version()).isEqualTo(latest.featureLevel());
+        assertThat(ReleaseNumber.of(latest.version())).contains(ReleaseNumber.PREVIOUS);
     }
 
     private static Command.Builder sample(FieldDescriptor field) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoreJumpTest {
     private static final long NOW = 1_800_000_000_000L;
     private static final long START = 1_800_010_000_000_000L;
+    private static final int BEFORE_GAPS = FeatureLevel.GAPS - 1;
     private static final SiteRecord SITE = SiteRecord.getDefaultInstance();
 
     @TempDir
@@ -54,7 +55,7 @@ class RestoreJumpTest {
     }
 
     private StateHarness restored() throws IOException {
-        return restored(FeatureLevel.FLOOR, 0, Jump.BY_LEADER, Cause.RESTORED);
+        return restored(BEFORE_GAPS, 0, Jump.BY_LEADER, Cause.RESTORED);
     }
 
     @Test
@@ -105,7 +106,7 @@ class RestoreJumpTest {
 
     @Test
     void jump_archiveKnowsOfRevisionsAheadOfTheClock_endsAboveThem() throws IOException {
-        try (StateHarness restored = restored(FeatureLevel.FLOOR, 2 * START, Jump.BY_LEADER, Cause.RESTORED)) {
+        try (StateHarness restored = restored(BEFORE_GAPS, 2 * START, Jump.BY_LEADER, Cause.RESTORED)) {
             assertThat(restored.run(put("a", "3")).revision()).isGreaterThan(2 * START + 3);
         }
     }
@@ -121,9 +122,9 @@ class RestoreJumpTest {
     /** An older release, which may still open this state, knows no gaps. */
     @Test
     void recovery_atALowerLevel_compactsAndKeepsTheLevel() throws IOException {
-        try (StateHarness recovered = restored(FeatureLevel.FLOOR, 100, Jump.KEEPS_HISTORY, Cause.FORCED)) {
+        try (StateHarness recovered = restored(BEFORE_GAPS, 100, Jump.KEEPS_HISTORY, Cause.FORCED)) {
             assertThat(new Transcript(recovered).run("get a rev=3")).isEqualTo("error: COMPACTED");
-            assertThat(recovered.state.level().inUse()).isEqualTo(FeatureLevel.FLOOR);
+            assertThat(recovered.state.level().inUse()).isEqualTo(BEFORE_GAPS);
         }
     }
 
