@@ -34,8 +34,8 @@ public interface PeerMessenger {
     Executor currentEventLoop();
 
     /**
-     * Whether a call failed because the other member has no handler for that kind of call, for example because it runs
-     * the previous release.
+     * Whether a call failed because the other member has no handler for that kind of call, for example because it is
+     * still starting.
      */
     static boolean lacksHandler(@Nullable Throwable failure) {
         return failure instanceof KvException.Failed failed && failed.error() == KvError.STOPPED;

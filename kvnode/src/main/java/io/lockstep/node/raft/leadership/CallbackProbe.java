@@ -1,7 +1,6 @@
 package io.lockstep.node.raft.leadership;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.raft.PeerMessenger;
 import io.lockstep.node.raft.transport.PeerTransport;
 import java.time.Duration;
 import java.util.List;
@@ -53,8 +52,7 @@ final class CallbackProbe {
 
     private void ask(long member) {
         transport.clientCalls().call(member, KIND, ByteString.EMPTY, timeout).whenComplete((response, failure) -> {
-            // Release 0.8.0 has no handler, so it is assumed to reach the others.
-            if (failure == null ? response.isEmpty() : PeerMessenger.lacksHandler(failure)) {
+            if (failure == null && response.isEmpty()) {
                 electable.add(member);
             } else {
                 electable.remove(member);

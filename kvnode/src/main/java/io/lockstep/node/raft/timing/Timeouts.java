@@ -39,7 +39,7 @@ public final class Timeouts {
 
     private static final int MAX_DOUBLINGS = 8;
 
-    /** Members of 0.8.0 do not call back, but they ask for the latencies once a second. */
+    /** Members also call once a second to ask for the latencies, so a shorter silence proves little. */
     private static final long MIN_CALLBACK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What this member knows about its peers now. */

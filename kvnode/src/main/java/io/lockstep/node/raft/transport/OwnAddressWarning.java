@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns at the start if this member would fail the others' {@link PeerAddressCheck}. During a rolling upgrade, they may
- * not make that check yet. It only warns, because the others may see another address, or get other responses from DNS.
+ * Warns at the start if this member would fail the others' {@link PeerAddressCheck}. It only warns, because the
+ * others may see another address, or get other responses from DNS.
  */
 record OwnAddressWarning(RaftConfig config, PeerAddressCheck check, PeerAddressCheck.Dns dns) {
     private static final Logger LOG = LoggerFactory.getLogger(OwnAddressWarning.class);
@@ -41,7 +41,7 @@ record OwnAddressWarning(RaftConfig config, PeerAddressCheck check, PeerAddressC
                             tls.outgoing().orElse(tls.files()).certificate())
                     .get(0);
             find(own, PeerAddressCheck.DNS_DELAY)
-                    .ifPresent(refusal -> LOG.warn("members of 0.9.0 or later will refuse this member: {}", refusal));
+                    .ifPresent(refusal -> LOG.warn("the other members will refuse this member: {}", refusal));
         } catch (IOException | ExecutionException | CancellationException | InterruptedException e) {
             LOG.debug("this member's address was not compared with its certificate", e);
         }

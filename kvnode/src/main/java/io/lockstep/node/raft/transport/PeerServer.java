@@ -361,7 +361,7 @@ final class PeerServer implements AutoCloseable {
             });
         }
 
-        /** Late DNS is routine, so it must not look like a refusal, after which 0.8.0 waits for up to 40 s. */
+        /** Late DNS is routine, so it must not look like a refusal. */
         private void refuseAddress(Hello hello, Refusal refusal) {
             logRefusal(streamOf(hello), refusal);
             if (over) {

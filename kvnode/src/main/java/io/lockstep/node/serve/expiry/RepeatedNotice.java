@@ -9,8 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Notifies all other members of a condition, and repeats the notice for as long as the condition is true.
  *
  * <p>A notice is never revoked. Instead it times out at the receiver, so it also expires if its sender dies. A notice
- * carries only one number, so it gets through a link that drops large packets. Members that run release 0.8.0 neither
- * send nor read that number.
+ * carries only one number, so it gets through a link that drops large packets.
  */
 final class RepeatedNotice {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

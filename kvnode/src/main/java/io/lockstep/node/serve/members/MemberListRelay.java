@@ -31,7 +31,7 @@ public record MemberListRelay(LocalMember member, Supplier<String> advice) {
 
     /**
      * Asks another member for the cluster's current member list. Tries the members in turn, while the call has certainly
-     * had no effect. Members before 0.9.0 don't know it.
+     * had no effect.
      *
      * @param command an authorized update of this member, which is made first; or the default instance
      */
