@@ -28,6 +28,9 @@ await() { # command
   done
 }
 
+# Sets "work" to a temporary folder, which is removed when the script ends.
+make_work_folder() { work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT; }
+
 # Sets "cache" to a folder of the user's cache, which the command fills unless it has done so before. Steps and checkouts share it.
 cached() { # name, command
   cache=${XDG_CACHE_HOME:-$HOME/.cache}/lockstep-$1
