@@ -1,5 +1,7 @@
 package io.lockstep.node.junit.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.nio.file.Path;
@@ -22,7 +24,7 @@ record ReflectiveClientFactory(List<Path> tlsFiles, ExtensionContext context) {
 
     /** Returns a client with the default settings, which is closed when the class or method of the context ends. */
     Object open(Class<?> type, List<String> endpoints) {
-        Object builder = ReflectionSupport.invokeMethod(method(type, "builder"), null);
+        Object builder = requireNonNull(ReflectionSupport.invokeMethod(method(type, "builder"), null));
         ReflectionSupport.invokeMethod(method(builder.getClass(), "endpoints", Collection.class), builder, endpoints);
         if (!tlsFiles.isEmpty()) {
             Class<?> tls = ReflectionSupport.tryToLoadClass("io.lockstep.client.ClientTls", type.getClassLoader())
@@ -31,7 +33,7 @@ record ReflectiveClientFactory(List<Path> tlsFiles, ExtensionContext context) {
                     tls, tlsFiles.stream().map(Optional::of).toArray());
             ReflectionSupport.invokeMethod(method(builder.getClass(), "tls", tls), builder, settings);
         }
-        Object client = ReflectionSupport.invokeMethod(method(builder.getClass(), "build"), builder);
+        Object client = requireNonNull(ReflectionSupport.invokeMethod(method(builder.getClass(), "build"), builder));
         CleanupAction.after(context, () -> ReflectionSupport.invokeMethod(method(type, "close"), client));
         return client;
     }
