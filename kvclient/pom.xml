@@ -136,6 +136,48 @@
           </compilerArgs>
         </configuration>
       </plugin>
+      <!-- A second build keeps an unchanged jar, which has its descriptor already. A new jar would make Maven compile most modules again. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>find-descriptor</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <condition property="has.descriptor" else="false">
+                  <resourceexists>
+                    <zipentry zipfile="${project.build.directory}/${project.build.finalName}.jar" name="module-info.class"/>
+                  </resourceexists>
+                </condition>
+                <echo file="${project.build.directory}/descriptor.properties" message="moditect.skip=${has.descriptor}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>properties-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>read-descriptor-found</id>
+            <phase>package</phase>
+            <goals>
+              <goal>read-project-properties</goal>
+            </goals>
+            <configuration>
+              <files>
+                <file>${project.build.directory}/descriptor.properties</file>
+              </files>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Only the jar gets the descriptor. The compiler would need lockstep-proto's jar for it, which "mvn test" does not make. -->
       <plugin>
         <groupId>org.moditect</groupId>
@@ -149,8 +191,6 @@
             </goals>
             <configuration>
               <overwriteExistingFiles>true</overwriteExistingFiles>
-              <!-- A second build keeps an unchanged jar, which has its descriptor already. -->
-              <failOnWarning>false</failOnWarning>
               <module>
                 <moduleInfoFile>src/main/module/module-info.java</moduleInfoFile>
               </module>
