@@ -18,15 +18,17 @@ lint: tools ## the format, the linters, the type and null checks, and whether th
 	.ci/scripts
 	.ci/go-checks
 	.ci/build
+# Here and in the step dist, the file "built" would hide from ./kv the edits that were made since the step lint began.
 core: lint ## the tests with the tag "core", and the sample for Spring Boot
+	trap 'rm -f dist/target/built' EXIT
 	modules=$$(git grep -l --untracked '@Tag("core")' -- '*.java' | sed 's,/src/.*,,' | sort -u | paste -sd ,)
-	ETCD_BIN=$$(.ci/etcd)/etcd .ci/maven verify -Pcore,built -Dsurefire.reportNameSuffix=core --fail-at-end -pl "$$modules,:shop,:shop-boot-3"
+	ETCD_BIN=$$(.ci/etcd)/etcd .ci/maven verify -Pcore,built -Dsurefire.reportNameSuffix=core -DfailIfNoTests --fail-at-end -pl "$$modules,:shop,:shop-boot-3"
 faults: lint ## real clusters under partitions, kills, power cuts, and bad disks and clocks
-	.ci/maven test -Pfull,built -Dsurefire.reportNameSuffix=faults -pl jepsen-style-tests '-Dtest=RealFaultsTest#lockstep_*'
+	.ci/maven test -Pfull,built -Dsurefire.reportNameSuffix=faults -DfailIfNoTests -pl jepsen-style-tests '-Dtest=RealFaultsTest#lockstep_*'
 count: ## counts the tests; none may have failed or been skipped, and core and faults must not have grown
 	.ci/count-tests
 
-## What ".ci/run full" adds.
+## What ".ci/run full" runs instead of core and faults.
 programs: tools ## installs the other Debian packages, older releases of etcd, and an S3 server
 	.ci/install full
 	.ci/with-servers true
@@ -37,7 +39,6 @@ tests: lint programs releases ## mvn verify -Pfull, which repeats the default te
 	rm -rf target/default-tests
 	.ci/with-servers .ci/maven verify -Pfull,built -Dmaven.test.failure.ignore -pl '!dist'
 	.ci/count-tests
-# The file "built" would hide from ./kv the edits that were made since the step lint began.
 dist: lint programs ## makes the tarballs, the Debian package and the image, and tests the programs that make them
 	trap 'rm -f dist/target/built' EXIT
 	.ci/maven verify -Pfull,built,packages -pl dist

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # What the scripts of this folder share. A script that sources it runs in the root of the checkout, and ends at its first error.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+CDPATH='' cd "$(dirname "$0")/.."
 
 # Ends a check that has failed. A script whose servers have logs names their folder in "server_logs".
 fail() { # message
@@ -30,6 +30,9 @@ await() { # command
 
 # Sets "work" to a temporary folder, which is removed when the script ends.
 make_work_folder() { work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT; }
+
+# Runs this script again, with the arguments "inside" and the work folder. Whatever it starts or mounts ends with it, and all ports are free.
+continue_inside() { unshare --mount --net --pid --fork --kill-child --mount-proc ".ci/${0##*/}" inside "$work"; exit; }
 
 # Sets "cache" to a folder of the user's cache, which the command fills unless it has done so before. Steps and checkouts share it.
 cached() { # name, command

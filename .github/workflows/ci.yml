@@ -1,4 +1,4 @@
-# All checks are in .ci/run. This file only gives it what it needs: root on Debian 13, the git history, Go and micromamba.
+# .ci/run has the checks of each change. This file only gives it what it needs: root on Debian 13, the git history, Go, and micromamba for Node.js.
 # Its step "tools" installs the JDK, Maven and Node.js.
 name: CI
 on:
