@@ -155,7 +155,12 @@ final class PlainTextTest {
         KvRun atB = withTls(b.recorded());
         run(atA, "status", "endpoint status --cluster", "endpoint health --cluster", "endpoint hashkv --cluster");
         run(atA, "defrag --cluster", "lag --count 1", "upgrade finish", "recover", "snapshot save backup.db");
-        run(atA, "check perf --duration 1s", "move-leader a");
+        // Its exit code depends on the machine's speed.
+        assertThat(atA.runLine("check perf --duration 1s").out())
+                .contains("Throughput")
+                .doesNotContain("ERROR");
+        assertNoPlainText("check perf");
+        run(atA, "move-leader a");
         assertThat(atA.runLine("snapshot import copy.db").err()).contains("auth is enabled there");
         assertThat(atA.runWithInput("endpoint health --cluster\n", "shell").exitCode())
                 .isZero();
