@@ -17,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,30 +26,27 @@ import org.jspecify.annotations.Nullable;
 final class Shell {
     private static final long GRACE_SECONDS = 5;
 
-    /** A line with the command txn, or one of its conditions, which shows that the command was mistyped. */
-    private static final Pattern OF_A_TRANSACTION = Pattern.compile("(^|\\s)txn(\\s|$)|^\\s*\\w+\\(");
-
     private final LineSource lines;
     private final Console console;
     private final Prompt prompt;
-    private final boolean stop;
     private final Optional<LineEditor> terminal;
     /** The running command's thread. The thread that reads lines sets it, and JLine's signal thread interrupts it. */
     private final AtomicReference<@Nullable Thread> running = new AtomicReference<>();
     /** When Ctrl-C interrupted this command, or 0. JLine's signal thread writes it, and the reading thread reads it. */
     private volatile long interruptedNanos;
 
-    /** @param stop whether to exit at the first command that fails */
-    Shell(LineSource lines, Console console, ShellSession shared, boolean stop, Optional<LineEditor> terminal) {
+    Shell(LineSource lines, Console console, ShellSession shared, Optional<LineEditor> terminal) {
         this.lines = lines;
         this.console = console;
         this.prompt = new Prompt(console, shared);
-        this.stop = stop;
         this.terminal = terminal;
         terminal.ifPresent(editor -> editor.onInterrupt(this::interrupt));
     }
 
-    /** Returns the exit code of the last command at a terminal, and of the first failed command in a script. */
+    /**
+     * Returns the exit code of the last command. A script ends at its first failure, because its later lines may rely on
+     * the failed command, or be its input.
+     */
     int run() throws IOException {
         int result = CommandFailed.DONE;
         while (true) {
@@ -58,7 +54,6 @@ final class Shell {
             if (line.isEmpty()) {
                 return result;
             }
-            int code;
             try {
                 List<String> words = withoutName(TokenizedLine.read(line.get()).complete());
                 if (words.isEmpty()) {
@@ -67,26 +62,20 @@ final class Shell {
                 if (words.get(0).equals("exit") || words.get(0).equals("quit")) {
                     return exit(words, result);
                 }
-                code = execute(words.toArray(String[]::new));
+                result = execute(words.toArray(String[]::new));
             } catch (SyntaxError bad) {
                 console.error(String.valueOf(bad.getMessage()));
-                code = CommandFailed.USAGE;
+                result = CommandFailed.USAGE;
             } catch (CommandFailed failed) {
                 console.error(String.valueOf(failed.getMessage()));
-                code = failed.exitCode();
+                result = failed.exitCode();
             }
             console.out().flush();
-            result = terminal.isPresent() || result == CommandFailed.DONE ? code : result;
-            if (stop && code != CommandFailed.DONE) {
-                if (code == CommandFailed.BROKEN_PIPE) {
+            if (terminal.isEmpty() && result != CommandFailed.DONE) {
+                // Every other failure has printed its own message.
+                if (result == CommandFailed.BROKEN_PIPE && lines.next("").isPresent()) {
                     console.error("the rest of the script was not run: standard output is closed");
                 }
-                return code;
-            }
-            if (terminal.isEmpty()
-                    && code == CommandFailed.USAGE
-                    && OF_A_TRANSACTION.matcher(line.get()).find()) {
-                console.error("the rest of the script was not run, because it may hold that transaction's requests");
                 return result;
             }
         }

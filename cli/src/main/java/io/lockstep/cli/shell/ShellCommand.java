@@ -16,7 +16,6 @@ import org.jline.terminal.Terminal;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 @Command(
         name = "shell",
@@ -26,20 +25,17 @@ import picocli.CommandLine.Option;
             "Type commands without \"kv\", and quote words as in a Unix shell. The commands share one connection, and"
                     + " the options given here apply to all of them. Tab completes commands, options and keys. Ctrl-C"
                     + " interrupts the running command; Ctrl-D or exit leaves the shell. Without a terminal, commands are"
-                    + " read from standard input, and the exit code is that of the first command that failed. A"
-                    + " mistake in a transaction ends the script.",
+                    + " read from standard input. Such a script ends at the first command that fails, with that"
+                    + " command's exit code.",
             "",
             "Examples:",
             "  kv shell",
             "  kv shell --user root                   asks for the password once",
-            "  kv shell --stop < commands.txt         stops at the first command that fails"
+            "  kv shell < commands.txt                runs a script"
         })
 final class ShellCommand implements Callable<Integer> {
     @Mixin
     ConnectionOptions connection = new ConnectionOptions();
-
-    @Option(names = "--stop", description = "Exit at the first command that fails, with its exit code.")
-    boolean stop;
 
     private final Console console;
     private final @Nullable Terminal given;
@@ -76,7 +72,7 @@ final class ShellCommand implements Callable<Integer> {
             try (ShellSession shared = shared(Optional.of(prompter))) {
                 Console inner = console.within(shared, editor.input());
                 completions.now = new Completions(inner, shared);
-                return new Shell(editor, inner, shared, stop, Optional.of(editor)).run();
+                return new Shell(editor, inner, shared, Optional.of(editor)).run();
             }
         }
     }
@@ -97,7 +93,7 @@ final class ShellCommand implements Callable<Integer> {
     private int script() throws IOException {
         LineSource lines = console.lines();
         try (ShellSession shared = shared(Optional.empty())) {
-            return new Shell(lines, console.within(shared, lines.input()), shared, stop, Optional.empty()).run();
+            return new Shell(lines, console.within(shared, lines.input()), shared, Optional.empty()).run();
         }
     }
 

@@ -96,32 +96,36 @@ final class ShellTest {
     }
 
     @Test
-    void script_commandFails_othersRunAndItsExitCodeIsTold() {
-        KvRun.Result result = script("get\nput after it\nput a b --lease 1234\n");
+    void script_commandFails_endsThereWithItsExitCode() {
+        KvRun.Result result = script("put old only-copy\nput new only-copy --lease 1234\ndel old\n");
 
-        assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.out()).isEqualTo("OK\n");
-        assertThat(result.err().lines()).hasSize(2).allMatch(line -> line.startsWith("kv: "));
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err().lines()).singleElement().asString().contains("lease");
+        assertThat(script("get old").out()).isEqualTo("old\nonly-copy\n");
+    }
+
+    @Test
+    void script_commandsThatFindNothing_continues() {
+        KvRun.Result result = script("get absent\ndel absent\ntxn\nmod(\"absent\") = \"7\"\n\n\n\nput reached yes\n");
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).contains("FAILURE").endsWith("OK\n");
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"txn\nvalu(\"a\") = \"1\"", "txn --bogus", "-w json txn\nmod(a)", "tnx\nmod(\"a\") = \"0\""})
+            strings = {
+                "txn\nvalu(\"a\") = \"1\"",
+                "txn --bogus",
+                "-w json txn\nmod(a)",
+                "tnx\nmod(\"a\") = \"0\"",
+                "tnx"
+            })
     void script_transactionWithAMistake_runsNoneOfItsRequests(String start) {
         KvRun.Result result = script(start + "\n\nput branch/then yes\n\nput branch/else no\n\n");
 
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.err()).contains("the rest of the script was not run");
         assertThat(script("get branch/ --prefix").out()).isEmpty();
-    }
-
-    @Test
-    void script_withStop_endsAtTheFirstFailure() {
-        KvRun.Result result = script("put a b --lease 1234\nput stopped it\n", "--stop");
-
-        assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.out()).isEmpty();
-        assertThat(script("get stopped").out()).isEmpty();
     }
 
     @Test
@@ -144,12 +148,12 @@ final class ShellTest {
     @Test
     void script_passwordNeeded_saysSoAndTakesNoLineForIt() {
         KvRun.Result shell = script("put a b\n", "--user", "root");
-        KvRun.Result command = script("put a b --user root\nput not-a-password yes\nget not-a-password\n");
+        KvRun.Result command = script("put a b --user root\nput not-a-password yes\n");
 
         assertThat(shell.exitCode()).isEqualTo(2);
         assertThat(shell.err()).contains("no terminal").contains("--password");
-        assertThat(command.err().lines()).hasSize(1);
-        assertThat(command.out()).isEqualTo("OK\nnot-a-password\nyes\n");
+        assertThat(command.exitCode()).isEqualTo(2);
+        assertThat(command.err().lines()).singleElement().asString().contains("--password");
     }
 
     @Test
