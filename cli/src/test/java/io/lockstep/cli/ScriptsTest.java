@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -79,6 +80,26 @@ final class ScriptsTest {
     @Test
     void leaseGrant_withAUnit_isInSeconds() {
         assertThat(kv().run("lease", "grant", "10m").out()).endsWith("granted with TTL(600s)\n");
+    }
+
+    @Test
+    void del_emptyPrefix_isRefused_butFromKeyAndEtcdctlDeleteAll() {
+        kv().run("put", "kept", "1");
+
+        for (KvRun.Result refused :
+                List.of(kv().run("del", "", "--prefix"), kv().runWithInput("\ndel '' --prefix\n\n\n", "txn"))) {
+            assertThat(refused.exitCode()).isEqualTo(2);
+            assertThat(refused.err()).contains("the prefix is empty", "kv del \"\" --from-key");
+        }
+        assertThat(kv().run("get", "kept").out()).isEqualTo("kept\n1\n");
+
+        kv().run("del", "", "--from-key");
+        assertThat(kv().run("get", "kept").out()).isEmpty();
+
+        kv().run("put", "kept", "1");
+        Map<String, String> etcdctl = new HashMap<>(kv().environment());
+        etcdctl.put("KV_ENTRY_POINT", "etcdctl");
+        assertThat(new KvRun(etcdctl, folder).run("del", "", "--prefix").out()).isEqualTo("1\n");
     }
 
     @ParameterizedTest

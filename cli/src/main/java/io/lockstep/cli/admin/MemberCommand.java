@@ -89,7 +89,7 @@ abstract sealed class MemberCommand extends ClientCommand {
             members().added(added, response);
             if (output.format == Format.simple) {
                 // Scripts that call the image's etcdctl look for etcd's names.
-                String prefix = "etcdctl".equals(console().environment().get("KV_ENTRY_POINT")) ? "ETCD_" : "LOCKSTEP_";
+                String prefix = console().isEtcdctl() ? "ETCD_" : "LOCKSTEP_";
                 MemberPrinter.joinVariables(prefix, response, RawArgumentBytes.text(name), texts(peerUrls))
                         .forEach(added::line);
             }

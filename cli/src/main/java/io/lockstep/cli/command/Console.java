@@ -70,6 +70,11 @@ public record Console(
                 Optional.of(shell));
     }
 
+    /** Whether the image's {@code etcdctl} has started this process. */
+    public boolean isEtcdctl() {
+        return "etcdctl".equals(environment.get("KV_ENTRY_POINT"));
+    }
+
     /** Returns the value of the first of these variables that is set and not empty. */
     public Optional<String> environment(String... names) {
         for (String name : names) {

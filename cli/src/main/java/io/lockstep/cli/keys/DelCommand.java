@@ -58,6 +58,11 @@ final class DelCommand extends ClientCommand {
 
     @Override
     public void check() {
+        // In a script, an empty prefix is usually a variable that is not set.
+        if (key.isEmpty() && !keys.fromKey && !console().isEtcdctl()) {
+            throw CommandFailed.usage("the " + (keys.prefix ? "prefix" : "key")
+                    + " is empty, so nothing was deleted: to delete all keys, run kv del \"\" --from-key");
+        }
         keys.check(key, end);
         if (range && end == null) {
             throw CommandFailed.usage("--range needs the end of the range: kv del KEY END --range");
