@@ -12,6 +12,9 @@ import io.lockstep.api.RangeRequest;
  * <pre>{@code
  * keys.read("user/", GetOptions.DEFAULT.withPrefix().limit(100).keysOnly());
  * }</pre>
+ *
+ * <p>{@link #withPrefix}, {@link #fromKey} and {@link #range} exclude each other: a second one throws an {@link
+ * IllegalStateException}.
  */
 @CheckReturnValue
 public final class GetOptions {
@@ -20,10 +23,16 @@ public final class GetOptions {
             Shape.SINGLE, ByteString.EMPTY, Consistency.linearizable(), RangeRequest.getDefaultInstance());
 
     private enum Shape {
-        SINGLE,
-        PREFIX,
-        FROM_KEY,
-        RANGE
+        SINGLE(""),
+        PREFIX("withPrefix()"),
+        FROM_KEY("fromKey()"),
+        RANGE("range(end)");
+
+        private final String option;
+
+        Shape(String option) {
+            this.option = option;
+        }
     }
 
     private final Shape shape;
@@ -40,17 +49,17 @@ public final class GetOptions {
 
     /** Reads all keys that have the given key as a prefix. */
     public GetOptions withPrefix() {
-        return new GetOptions(Shape.PREFIX, ByteString.EMPTY, consistency, template);
+        return with(Shape.PREFIX, ByteString.EMPTY);
     }
 
     /** Reads the given key and all keys after it. */
     public GetOptions fromKey() {
-        return new GetOptions(Shape.FROM_KEY, ByteString.EMPTY, consistency, template);
+        return with(Shape.FROM_KEY, ByteString.EMPTY);
     }
 
     /** Reads from the given key up to {@code end}, which is excluded. */
     public GetOptions range(ByteString end) {
-        return new GetOptions(Shape.RANGE, end, consistency, template);
+        return with(Shape.RANGE, end);
     }
 
     /** Reads from the given key up to {@code end}, which is excluded. */
@@ -100,6 +109,15 @@ public final class GetOptions {
     /** Selects the keys that were created at a revision in [min, max]; 0 means no bound on that side. */
     public GetOptions createRevisions(long min, long max) {
         return with(template.toBuilder().setMinCreateRevision(min).setMaxCreateRevision(max));
+    }
+
+    private GetOptions with(Shape chosen, ByteString chosenEnd) {
+        if (shape != Shape.SINGLE && shape != chosen) {
+            throw new IllegalStateException(
+                    shape.option + " and " + chosen.option + " exclude each other: to continue a"
+                            + " prefix at a key, read that key with only range(KeyRange.prefix(prefix).end())");
+        }
+        return new GetOptions(chosen, chosenEnd, consistency, template);
     }
 
     private GetOptions with(RangeRequest.Builder changed) {
