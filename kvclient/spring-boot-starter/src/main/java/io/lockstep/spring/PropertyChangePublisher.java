@@ -1,7 +1,6 @@
 package io.lockstep.spring;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.KeyValue;
 import io.lockstep.client.Replica;
 import io.lockstep.client.WatchEvent;
 import java.util.HashMap;
@@ -20,16 +19,18 @@ import org.springframework.context.event.ContextRefreshedEvent;
  * the application's listeners exist, and first reports the changes made while the beans were being created.
  */
 final class PropertyChangePublisher implements ApplicationListener<ApplicationContextEvent> {
+    private final ReplicaPropertySource properties;
     private final Replica replica;
     private final ApplicationContext application;
 
     /** Guarded by this: the thread that starts the application and the replica's thread both publish. */
     private Map<String, ByteString> known;
 
-    PropertyChangePublisher(Replica replica, ApplicationContext application) {
-        this.replica = replica;
+    PropertyChangePublisher(ReplicaPropertySource properties, ApplicationContext application) {
+        this.properties = properties;
+        this.replica = properties.getSource();
         this.application = application;
-        this.known = values(replica);
+        this.known = values();
     }
 
     @Override
@@ -51,7 +52,7 @@ final class PropertyChangePublisher implements ApplicationListener<ApplicationCo
      */
     private synchronized void changed(WatchEvent change) {
         if (!Objects.equals(
-                known.get(name(change.keyValue())),
+                known.get(ReplicaPropertySource.name(change.keyValue())),
                 change.deleted() ? null : change.keyValue().valueBytes())) {
             publish();
         }
@@ -59,7 +60,7 @@ final class PropertyChangePublisher implements ApplicationListener<ApplicationCo
 
     private synchronized void publish() {
         Map<String, ByteString> before = known;
-        Map<String, ByteString> now = values(replica);
+        Map<String, ByteString> now = values();
         known = now;
         Set<String> names = new HashSet<>(before.keySet());
         names.addAll(now.keySet());
@@ -69,16 +70,9 @@ final class PropertyChangePublisher implements ApplicationListener<ApplicationCo
         }
     }
 
-    /** A key or a value that is not text must not disturb the other properties. */
-    static String name(KeyValue property) {
-        return property.keyBytes().toStringUtf8();
-    }
-
-    private static Map<String, ByteString> values(Replica replica) {
+    private Map<String, ByteString> values() {
         Map<String, ByteString> values = new HashMap<>();
-        for (KeyValue each : replica.list()) {
-            values.put(name(each), each.valueBytes());
-        }
+        properties.keysByName().forEach((name, key) -> values.put(name, key.valueBytes()));
         return values;
     }
 }

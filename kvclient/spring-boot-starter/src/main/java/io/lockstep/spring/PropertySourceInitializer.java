@@ -66,15 +66,16 @@ final class PropertySourceInitializer implements ApplicationContextInitializer<C
         // Spring closes the client even if the application fails to start.
         ((DefaultSingletonBeanRegistry) application.getBeanFactory())
                 .registerDisposableBean("lockstepConfigClient", client::close);
-        Replica replica = load(client, settings, settings.prefix() + prefix);
-        application.addApplicationListener(new PropertyChangePublisher(replica, application));
+        ReplicaPropertySource properties =
+                new ReplicaPropertySource(load(client, settings, settings.prefix() + prefix));
+        application.addApplicationListener(new PropertyChangePublisher(properties, application));
 
         MutablePropertySources sources = application.getEnvironment().getPropertySources();
         String variables = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
         if (sources.contains(variables)) {
-            sources.addAfter(variables, new ReplicaPropertySource(replica));
+            sources.addAfter(variables, properties);
         } else {
-            sources.addFirst(new ReplicaPropertySource(replica));
+            sources.addFirst(properties);
         }
     }
 

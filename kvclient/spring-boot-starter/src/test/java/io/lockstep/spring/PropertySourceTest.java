@@ -112,6 +112,27 @@ final class PropertySourceTest {
     }
 
     @Test
+    void keysWithSlashes_arePropertiesWithDots_exceptInBrackets() throws InterruptedException {
+        config.commit(Txn.of(Op.put("db/url", "new"), Op.put("db/pool.size", "5"), Op.put("web/routes[/api/v1]", "a")));
+        try (var context = application().properties("db.url=old").run()) {
+            Environment environment = context.getEnvironment();
+            assertThat(environment.getProperty("db.url")).isEqualTo("new");
+            assertThat(environment.getProperty("db.pool.size")).isEqualTo("5");
+            assertThat(Binder.get(environment)
+                            .bind("web.routes", Bindable.mapOf(String.class, String.class))
+                            .get())
+                    .isEqualTo(Map.of("/api/v1", "a"));
+
+            config.put("db/pool.size", "6");
+            assertThat(nextEvent(context)).containsExactly("db.pool.size");
+
+            config.put("db.url", "with a dot");
+            assertThat(nextEvent(context)).containsExactly("db.url");
+            assertThat(environment.getProperty("db.url")).isEqualTo("with a dot");
+        }
+    }
+
+    @Test
     void change_whileBeansAreCreated_isAnEventToo() throws InterruptedException {
         SpringApplicationBuilder application = application()
                 .initializers((GenericApplicationContext starting) -> starting.registerBean(Boolean.class, () -> {
