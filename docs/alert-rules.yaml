@@ -24,7 +24,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }}: fewer members answer than a majority"
-          description: "Start them again. If their disks are lost, restore a backup."
+          description: "Start them again. If their disks are lost, run \"kv recover\" (docs/operate/recovery.md): it finds the newest copy of the data, and a backup may lack writes."
       - alert: LockstepAlarm
         expr: max by (job, alarm) (lockstep_alarms{job=~"lockstep(-.+)?"}) > 0
         labels: {severity: critical}

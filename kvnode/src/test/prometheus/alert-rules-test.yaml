@@ -67,6 +67,14 @@ tests:
           - {labels: '{alertname="LockstepMemberDown", severity="warning"}', value: 1}
           - {labels: '{alertname="LockstepMajorityDown", severity="critical"}', value: 1}
           - {labels: '{alertname="LockstepNoLeader", severity="critical"}', value: 1}
+    alert_rule_test:
+      - alertname: LockstepMajorityDown
+        eval_time: 33m
+        exp_alerts:
+          - exp_labels: {job: lockstep, severity: critical}
+            exp_annotations:
+              summary: "lockstep: fewer members answer than a majority"
+              description: "Start them again. If their disks are lost, run \"kv recover\" (docs/operate/recovery.md): it finds the newest copy of the data, and a backup may lack writes."
 
   - name: of two clusters, the second loses a member and then all, and the first stays healthy
     interval: 1m

@@ -80,7 +80,7 @@ public record OfflineStateSummary(long clusterId, List<MemberRecord> members, bo
             } catch (IOException e) {
                 throw new StateOpenException(
                         "the state in " + directory + " is damaged or unreadable (" + e.getMessage()
-                                + "): use another member's directory, or restore a backup",
+                                + "): use another member's directory, or see docs/operate/recovery.md",
                         e);
             }
             StateDirectory copy = StateDirectory.open(target);
