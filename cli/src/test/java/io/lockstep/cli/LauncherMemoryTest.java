@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LauncherMemoryTest {
     private static final Pattern SETTING = Pattern.compile("(\\w+) += (\\S+)");
     private static final String OPTIONS = "LOCKSTEP_JVM_OPTIONS";
-    private static final Path SIZES =
+    static final Path SIZES =
             Path.of("../kvnode/src/main/resources/io/lockstep/node/base/admission/memory-sizes.properties");
 
     @TempDir

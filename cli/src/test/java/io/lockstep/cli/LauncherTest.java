@@ -271,6 +271,51 @@ final class LauncherTest {
         assertThat(run(Map.of(), "node")).contains("-XX:AOTCache=" + stored);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-javaagent:a.jar=secret, -javaagent:a.jar",
+        "-agentlib:jdwp=server=y, -agentlib:jdwp",
+        "-Dcom.sun.management.jmxremote.port=9010, -Dcom.sun.management.jmxremote.port",
+        "-XX:StartFlightRecording, -XX:StartFlightRecording",
+        "--add-opens=java.base/java.lang=ALL-UNNAMED, --add-opens",
+        "-XX:+UseZGC, -XX:+UseZGC",
+        "-XX:+UseCompactObjectHeaders, -XX:+UseCompactObjectHeaders",
+        "-Xmx32g, a heap of 32 GiB or more",
+        "-Xms40g, a heap of 32 GiB or more",
+        "-XX:MaxRAM=128g -XX:MaxRAMPercentage=50, a heap of 32 GiB or more"
+    })
+    void node_withAnOptionThatJavasCacheDoesNotFit_saysSoInOneLine(String options, String reason) throws Exception {
+        installCacheAndMemoryPlan();
+        for (String variable : List.of("LOCKSTEP_JVM_OPTIONS", "JAVA_TOOL_OPTIONS")) {
+            assertThat(run(Map.of(variable, options), "node"))
+                    .noneMatch(line -> line.contains("AOTCache"))
+                    .filteredOn(line -> line.startsWith("kv:"))
+                    .containsExactly("kv: Java cannot use its cache with " + reason
+                            + ", so the node starts without it, which is slower");
+        }
+        assertThat(run(Map.of("JAVA_TOOL_OPTIONS", options), "snapshot"))
+                .noneMatch(line -> line.contains("AOTCache") || line.startsWith("kv:"));
+    }
+
+    @Test
+    void node_withOrdinaryOptions_keepsJavasCache() throws Exception {
+        installCacheAndMemoryPlan();
+        for (String options : List.of(
+                "-Xms31g -Xmx31g -XX:+UseG1GC -Da=b", "-XX:MaxRAM=128g", "-XX:MaxRAM=8g -XX:MaxRAMPercentage=50")) {
+            assertThat(run(Map.of("LOCKSTEP_JVM_OPTIONS", options), "node"))
+                    .contains("-XX:AOTCache=" + home.resolve("cache/node.aot"))
+                    .noneMatch(line -> line.startsWith("kv:"));
+        }
+    }
+
+    private void installCacheAndMemoryPlan() throws IOException {
+        write(home.resolve("cache/node.aot"), "");
+        write(
+                home.resolve("lib/memory-plan.sh"),
+                Files.readString(LauncherMemoryTest.SIZES)
+                        + Files.readString(Path.of("../dist/src/main/lib/memory-plan.sh")));
+    }
+
     @Test
     void getAndPut_withoutOptions_useTheirOwnCacheIfThereIsOne() throws Exception {
         Path general = home.resolve("cache/cli.aot");
