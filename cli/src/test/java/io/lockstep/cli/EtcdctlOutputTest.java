@@ -43,7 +43,7 @@ final class EtcdctlOutputTest {
 
     @BeforeEach
     void fill() {
-        kv.run("del", "--prefix", "");
+        assertThat(kv.run("del", "", "--from-key").exitCode()).isZero();
         kv.run("put", "a", "1");
         kv.run("put", "b/1", "one \"quoted\" \\ line\nnext");
         kv.run("put", "b/2", "tab\tbell\u0007");
