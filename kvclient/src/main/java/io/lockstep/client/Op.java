@@ -19,7 +19,7 @@ public final class Op {
     /** Builds the operation for a keyspace with the given prefix. */
     private final Function<KeyPrefix, RequestOp> message;
 
-    /** Does not use {@code message}, because building a nested transaction counts as using it, and may throw. */
+    /** Does not use {@code message}, because building a nested transaction may throw. */
     private final Supplier<String> description;
 
     private Op(Supplier<String> description, Function<KeyPrefix, RequestOp> message) {

@@ -8,7 +8,6 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.client.internal.backend.KeyPrefix;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction: if all conditions hold, the steps of {@code then} run, else those of {@code otherwise}. All of
@@ -18,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * keys.commit(Txn.when(Compare.missing("owner")).then(Op.put("owner", "me")).otherwise(Op.get("owner")));
  * }</pre>
  *
- * <p>Committing a transaction throws an {@link IllegalStateException} if the same thread has added steps to it, and has
- * not used the resulting copy.
+ * <p>Committing a transaction without steps throws an {@link IllegalStateException} if {@code then} or
+ * {@code otherwise} was called on it, because the program has evidently dropped their result.
  */
 @CheckReturnValue
 public final class Txn {
@@ -32,13 +31,8 @@ public final class Txn {
     /** A request that holds only the consistency and the acknowledgement level. */
     private final TxnRequest settings;
 
-    /** The thread that made this copy. Another thread may be about to use it, so only this one can have dropped it. */
-    private final long threadId = Thread.currentThread().threadId();
-
-    /** The newest copy that has more steps. A race on this field or the next can at most hide a dropped copy. */
-    private @Nullable Txn extended;
-
-    private boolean used;
+    /** Whether {@code then} or {@code otherwise} was called. A race between threads can at most hide that mistake. */
+    private boolean askedForSteps;
 
     private Txn(List<Compare> conditions, List<Op> success, List<Op> failure, TxnRequest settings) {
         this.conditions = conditions;
@@ -78,7 +72,8 @@ public final class Txn {
     /** Like {@link #then(Op...)}, for a list, which is copied. */
     public Txn then(List<Op> steps) {
         requireNonNull(steps, "steps");
-        return extend(new Txn(conditions, joined(success, steps), failure, settings));
+        askedForSteps = true;
+        return new Txn(conditions, joined(success, steps), failure, settings);
     }
 
     /** Adds steps for when a condition does not hold. */
@@ -90,32 +85,15 @@ public final class Txn {
     /** Like {@link #otherwise(Op...)}, for a list, which is copied. */
     public Txn otherwise(List<Op> steps) {
         requireNonNull(steps, "steps");
-        return extend(new Txn(conditions, success, joined(failure, steps), settings));
+        askedForSteps = true;
+        return new Txn(conditions, success, joined(failure, steps), settings);
     }
 
-    private Txn extend(Txn copy) {
-        used = true;
-        extended = copy;
-        return copy;
-    }
-
-    /** Notices {@code txn.then(step); commit(txn)}, which commits the transaction without the step. */
-    private void use() {
-        used = true;
-        Txn copy = extended;
-        if (copy != null
-                && !copy.used
-                && copy.threadId == Thread.currentThread().threadId()) {
-            extended = null;
-            Stream.concat(
-                            copy.success.stream().skip(success.size()),
-                            copy.failure.stream().skip(failure.size()))
-                    .findFirst()
-                    .ifPresent(dropped -> {
-                        throw new IllegalStateException("the transaction lacks a step that was added to it ("
-                                + dropped
-                                + "): then() and otherwise() return a new Txn, so write txn = txn.then(...)");
-                    });
+    /** Notices {@code txn.then(step); commit(txn)}, which would report a success although it has done nothing. */
+    private void refuseDroppedSteps() {
+        if (askedForSteps && success.isEmpty() && failure.isEmpty()) {
+            throw new IllegalStateException(this + " has no steps: then() and otherwise() return a new Txn, so write"
+                    + " txn = txn.then(...); to check only its conditions, commit txn.then()");
         }
     }
 
@@ -125,7 +103,6 @@ public final class Txn {
 
     /** Sets the consistency of a read-only transaction. A transaction that may write allows only the default. */
     public Txn consistency(Consistency consistency) {
-        used = true;
         RangeRequest.Builder setting = RangeRequest.newBuilder();
         consistency.applyTo(setting);
         TxnRequest.Builder changed = settings.toBuilder().setMinRevision(setting.getMinRevision());
@@ -137,7 +114,6 @@ public final class Txn {
 
     /** Sets when a transaction that writes is acknowledged: any level but {@link Ack#ACCEPTED}. */
     public Txn ack(Ack ack) {
-        used = true;
         return new Txn(
                 conditions,
                 success,
@@ -170,7 +146,7 @@ public final class Txn {
     }
 
     TxnRequest toRequest(KeyPrefix prefix) {
-        use();
+        refuseDroppedSteps();
         TxnRequest.Builder request = settings.toBuilder();
         conditions.forEach(condition -> request.addAllCompare(condition.toMessages(prefix)));
         success.forEach(step -> request.addSuccess(step.toMessage(prefix)));
@@ -180,7 +156,7 @@ public final class Txn {
 
     /** Returns the transaction with this prefix added to its keys. No keyspace adds a further prefix. */
     Txn in(KeyPrefix prefix) {
-        use();
+        refuseDroppedSteps();
         return new Txn(
                 conditions.stream().map(condition -> condition.in(prefix)).toList(),
                 success.stream().map(step -> step.in(prefix)).toList(),

@@ -51,11 +51,37 @@ final class TxnTest {
     }
 
     @Test
-    void toString_ofADroppedCopy_doesNotHideTheMistake() {
-        Txn txn = Txn.of(GET);
+    void transaction_withALongerVariant_keepsItsOwnSteps() {
+        Txn order = Txn.when(Compare.missing("a")).then(PUT);
+        Txn longer = order.then(GET).otherwise(GET);
+        Txn _ = order.then(GET);
 
-        assertThat(txn.then(PUT)).hasToString("Txn[when=[], then=[get b, put a], otherwise=[]]");
+        assertThat(order.toRequest().getSuccessCount()).isOne();
+        assertThat(order.toRequest().getFailureCount()).isZero();
+        assertThat(longer.toRequest().getSuccessCount()).isEqualTo(2);
+    }
 
-        assertThatIllegalStateException().isThrownBy(txn::toRequest).withMessageContaining("(put a)");
+    @Test
+    void transaction_whoseOnlyStepsWereDropped_isRefusedEachTime() {
+        Txn conditional = Txn.when(Compare.missing("a"));
+        Txn plain = Txn.of();
+        Txn _ = conditional.otherwise(GET);
+        Txn _ = plain.then(PUT);
+
+        for (Txn txn : List.of(conditional, conditional, plain, Txn.of(Op.txn(plain)))) {
+            assertThatIllegalStateException()
+                    .isThrownBy(txn::toRequest)
+                    .withMessageContainingAll("has no steps", "txn = txn.then(...)", "commit txn.then()");
+        }
+        assertThat(conditional.then().toRequest().getCompareCount()).isOne();
+    }
+
+    @Test
+    void transaction_thatOnlyChecksOrHasAnEmptyListOfSteps_isAccepted() {
+        Txn check = Txn.when(Compare.missing("a"));
+
+        assertThat(check.toRequest().getCompareCount()).isOne();
+        assertThat(check.then(List.of()).toRequest().getCompareCount()).isOne();
+        assertThat(Txn.of(List.of()).toRequest().getSuccessCount()).isZero();
     }
 }

@@ -8,7 +8,6 @@ import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
@@ -77,10 +76,11 @@ final class TypedValuesTest extends WithCompetingClients {
         Codec<Long> lenient =
                 Codec.ofText(String::valueOf, text -> Map.of("one", 1L).get(text));
         keys.put("slip/text", "\uFFFD");
-        Txn base = Txn.when(Compare.missing("other"));
+        Txn base = Txn.when(Compare.missing("slip/other"));
         Txn _ = base.then(Op.put("slip", "v"));
         List<ThrowingCallable> slips = List.of(
                 () -> keys.commit(base),
+                () -> keys.commitOnce(base),
                 () -> keys.get("slip"),
                 () -> keys.update("slip", old -> old.map(text -> text + "b")),
                 () -> keys.replica("other/").get("slip"),
@@ -95,15 +95,13 @@ final class TypedValuesTest extends WithCompetingClients {
     }
 
     @Test
-    void transaction_whoseCopiesAreUsedOrBelongToAnotherThread_isCommitted() {
-        Txn base = Txn.when(Compare.missing("k"));
-        keys.commit(base.then(Op.get("k")).ack(Ack.QUORUM).otherwise(Op.delete("other")));
-        assertThat(keys.commit(base).succeeded()).isTrue();
+    void transaction_withALongerVariant_isCommittedWithoutThatStep() {
+        Txn order = Txn.when(Compare.missing("order")).then(Op.put("order", "ink"));
+        Txn _ = order.then(Op.put("gift", "pen"));
 
-        Txn later = CompletableFuture.supplyAsync(() -> base.then(Op.get("k")), task -> new Thread(task).start())
-                .join();
-        assertThat(keys.commit(base).succeeded()).isTrue();
-        assertThat(keys.commit(later).reads()).hasSize(1);
+        assertThat(keys.commit(order).succeeded()).isTrue();
+
+        assertThat(keys.list("")).extracting(KeyValue::key).containsExactly("order");
     }
 
     @Test
