@@ -266,7 +266,8 @@ public final class Keyspace {
      * <p>If another client changes the key meanwhile, the function is called again with the newer value, so it should
      * have no side effects. If it throws, the call ends and nothing is written.
      *
-     * @throws UnknownOutcome if the cluster may have received the write, and was then unreachable for minutes
+     * @throws UnknownOutcome if the cluster may have received the write, and was then unreachable for minutes or
+     *     replaced by a standby
      */
     public Optional<String> update(String key, Function<Optional<String>, Optional<String>> function) {
         return await(keys -> keys.update(key, function));

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class LostResponses implements ClientInterceptor {
     final AtomicInteger lost = new AtomicInteger();
 
-    /** Loses the other half, too. */
+    /** Loses the other half too, and the responses to batches of numbered writes. */
     volatile boolean losesAll;
 
     private final AtomicInteger sent = new AtomicInteger();
@@ -39,7 +39,9 @@ final class LostResponses implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         ClientCall<Q, A> call = next.newCall(method, options);
-        return method.getFullMethodName().equals(KVGrpc.getTxnMethod().getFullMethodName()) ? new Lossy<>(call) : call;
+        String name = method.getFullMethodName();
+        boolean mayWrite = name.equals(KVGrpc.getTxnMethod().getFullMethodName()) || name.endsWith("/Batch");
+        return mayWrite ? new Lossy<>(call) : call;
     }
 
     private final class Lossy<Q, A> extends SimpleForwardingClientCall<Q, A> {
@@ -51,8 +53,9 @@ final class LostResponses implements ClientInterceptor {
 
         @Override
         public void sendMessage(Q message) {
-            TxnRequest txn = (TxnRequest) message;
-            if (RpcCaller.mayWrite(txn)) {
+            if (!(message instanceof TxnRequest txn)) {
+                losing = losesAll;
+            } else if (RpcCaller.mayWrite(txn)) {
                 copies.add(txn);
                 losing = sent.incrementAndGet() % 2 == 1 || losesAll;
             }

@@ -16,6 +16,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -233,6 +234,48 @@ final class TwoSitesTest {
                         .commit(Txn.when(lock.held()).then(Op.put(PREFIX, PREFIX)))
                         .succeeded())
                 .isTrue();
+    }
+
+    @Test
+    void update_withAStandby_writesOnlyItsKey_whileCommitOnceAddsAnIdempotencyKey() {
+        awaited().until(() -> !toA.sites().status().join().standbys().isEmpty());
+
+        both.keys().update("n/0", old -> Optional.of("1"));
+        both.keys().update("n/0", old -> old.map(text -> text + "2"));
+        assertThat(storedKeys()).containsExactly("n/0");
+        assertThat(both.keys().get("n/0")).contains("12");
+
+        both.keys().commitOnce(Txn.of(Op.put("n/0", "3")));
+        assertThat(storedKeys()).hasSize(2).last().asString().contains("lockstep-once/");
+    }
+
+    private List<String> storedKeys() {
+        return toA.raw().range(GetOptions.DEFAULT.withPrefix().toRequest(ByteString.EMPTY)).join().getKvsList().stream()
+                .map(each -> each.getKey().toStringUtf8())
+                .toList();
+    }
+
+    @Test
+    void update_whoseResponseIsLostDuringAPromotion_isUnknownAndHappensOnce() {
+        awaited().until(() -> !toA.sites().status().join().standbys().isEmpty());
+        LostResponses connection = new LostResponses();
+        connection.losesAll = true;
+        try (KvClient lossy = KvClient.builder()
+                .endpoints(a.endpoint(0), b.endpoint(0))
+                .interceptors(connection)
+                .numberedWrites(true)
+                .build()) {
+            CompletableFuture<Optional<String>> update =
+                    lossy.keys().async().update("n/0", old -> Optional.of(old.orElse("") + "1"));
+            awaited().until(() -> toB.keys().read("n/0", Consistency.stale()).count() == 1);
+
+            a.kill(0);
+            connection.losesAll = false;
+            promote();
+
+            assertThat(update).failsWithin(TIMEOUT).withThrowableThat().withCauseInstanceOf(UnknownOutcome.class);
+            assertThat(toB.keys().get("n/0")).contains("1");
+        }
     }
 
     /** The first site still runs and can be reached, but hears no more events. */

@@ -91,7 +91,7 @@ final class BatchAttempt<Q, A> implements CallAttempt.Owner<Q, A> {
     /** Whether the write's deadline comes before this attempt's. */
     boolean outlasts(NumberedWrite write) {
         return endNanos - write.call().deadlineNanos() > GRACE_NANOS
-                && write.need() != NumberedWriteRouter.Need.OUTCOME
+                && !write.need().waitsForOutcome()
                 && !write.isDone();
     }
 

@@ -29,11 +29,17 @@ public final class NumberedWriteRouter {
          * The write can't be sent as a plain call. Where writes can't be numbered, the caller uses its own fallback.
          */
         NUMBERS,
+        /** Like {@link #NUMBERS}, and the caller waits for minutes to learn the outcome. */
+        OUTCOME,
         /**
-         * The caller waits for minutes to learn the outcome, even across a failover. A standby replicates idempotency
-         * keys but not the deduplication table, so the caller uses idempotency keys if there is a standby.
+         * Like {@link #OUTCOME}, even across a promotion. A standby replicates idempotency keys but not the
+         * deduplication table, so the caller uses idempotency keys if there is a standby.
          */
-        OUTCOME
+        OUTCOME_ACROSS_SITES;
+
+        boolean waitsForOutcome() {
+            return this == OUTCOME || this == OUTCOME_ACROSS_SITES;
+        }
     }
 
     /** Ends a write whose {@link Need} the cluster does not meet. Nothing has happened. It never reaches a user. */
@@ -70,7 +76,9 @@ public final class NumberedWriteRouter {
 
     /** Whether the cluster meets the need, as far as this client knows. */
     boolean meet(Need need) {
-        return enabled && System.nanoTime() - plainUntilNanos >= 0 && !(need == Need.OUTCOME && hasStandbys);
+        return enabled
+                && System.nanoTime() - plainUntilNanos >= 0
+                && !(need == Need.OUTCOME_ACROSS_SITES && hasStandbys);
     }
 
     /** Returns null if the call is not to be numbered. */

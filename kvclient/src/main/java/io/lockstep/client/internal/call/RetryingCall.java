@@ -287,15 +287,11 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
      * certainly not happened.
      */
     void sendUnnumbered() {
-        if (needs(NumberedWriteRouter.Need.NOTHING)) {
+        if (numbered != null && numbered.need() == NumberedWriteRouter.Need.NOTHING) {
             balancer.attemptAfter(0, this);
         } else {
             result.completeExceptionally(new NumberedWriteRouter.Unmet());
         }
-    }
-
-    private boolean needs(NumberedWriteRouter.Need need) {
-        return numbered != null && numbered.need() == need;
     }
 
     /** Returns the endpoint for the next attempt of this call's batch. */
@@ -385,7 +381,9 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
 
     /** Returns the pause before the next attempt, or fails the call and returns -1. */
     long pauseAfter(RetryPlan.Failed attempt) {
-        if (needs(NumberedWriteRouter.Need.OUTCOME) && attempt.failure().effect() == AttemptFailure.Effect.UNKNOWN) {
+        if (numbered != null
+                && numbered.need().waitsForOutcome()
+                && attempt.failure().effect() == AttemptFailure.Effect.UNKNOWN) {
             timeoutNanos = Math.max(spec.timeoutNanos(), OUTCOME_NANOS);
             plan.insist();
         }

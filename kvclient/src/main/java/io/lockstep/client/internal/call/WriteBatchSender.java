@@ -86,7 +86,7 @@ final class WriteBatchSender {
             writes.get(at).call().answered(response.getResults(at), response.getHeader());
         }
         if (ticket.getHasStandbys()) {
-            sendOtherwise(write -> write.need() == NumberedWriteRouter.Need.OUTCOME);
+            sendOtherwise(write -> write.need() == NumberedWriteRouter.Need.OUTCOME_ACROSS_SITES);
         }
         release();
     }

@@ -9,6 +9,7 @@ import io.lockstep.client.GetOptions;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
+import io.lockstep.client.internal.call.NumberedWriteRouter.Need;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.call.SingleKeyResults;
 import io.lockstep.proto.batch.CounterArithmetic;
@@ -108,7 +109,7 @@ final class CounterCasLoop {
         Compare isUnchanged = Compare.modRevision(location.key()).equalTo(before.getModRevision());
         Function<IdempotencyKey, Txn> form = idempotencyKey -> Txn.when(idempotencyKey.isUnchanged(), isUnchanged)
                 .then(Op.put(location.key(), sum, options), idempotencyKey.change(ByteString.EMPTY));
-        once.runFor(location.key(), form).whenComplete((written, failure) -> {
+        once.runFor(location.key(), Need.OUTCOME, form).whenComplete((written, failure) -> {
             if (written == null) {
                 fail(failure);
             } else if (!written.happened()) {

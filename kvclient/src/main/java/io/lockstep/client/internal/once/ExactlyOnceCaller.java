@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.NumberedWriteRouter.Need;
 import io.lockstep.client.internal.call.RpcCaller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,17 +28,19 @@ public record ExactlyOnceCaller(RpcCaller caller, IdempotencyLeaseProvider lease
     public CompletableFuture<TxnOutcome> run(
             ByteString idempotencyPrefix, Function<IdempotencyKey, Txn> form, BooleanSupplier isNeeded) {
         return Futures.orElse(
-                NumberedTxn.run(caller, form.apply(IdempotencyKey.NONE), isNeeded),
+                NumberedTxn.run(caller, form.apply(IdempotencyKey.NONE), Need.OUTCOME_ACROSS_SITES, isNeeded),
                 () -> new ExactlyOnceTxn(this, idempotencyPrefix, form, isNeeded).start());
     }
 
     /**
      * Like {@link #run}, but chooses the idempotency key's prefix: the first of this key's {@link IdempotencyKeyPrefixes} that the
      * user may write to.
+     *
+     * @param need decides whether a site with standbys gets an idempotency key
      */
-    CompletableFuture<TxnOutcome> runFor(ByteString key, Function<IdempotencyKey, Txn> form) {
+    CompletableFuture<TxnOutcome> runFor(ByteString key, Need need, Function<IdempotencyKey, Txn> form) {
         return Futures.orElse(
-                NumberedTxn.run(caller, form.apply(IdempotencyKey.NONE), () -> false),
+                NumberedTxn.run(caller, form.apply(IdempotencyKey.NONE), need, () -> false),
                 () -> runAt(leaseProvider.prefixes().candidates(key), form));
     }
 

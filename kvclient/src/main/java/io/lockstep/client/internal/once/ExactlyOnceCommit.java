@@ -1,5 +1,6 @@
 package io.lockstep.client.internal.once;
 
+import io.lockstep.client.internal.call.NumberedWriteRouter.Need;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.ResponseHeader;
@@ -48,7 +49,7 @@ public final class ExactlyOnceCommit {
             return Futures.map(backend.txn(prefix -> request), TxnResult::of);
         }
         ExactlyOnceCommit exactlyOnceCommit = new ExactlyOnceCommit(once.caller(), txn, request);
-        CompletableFuture<TxnResult> result = once.runFor(firstWritten(request), exactlyOnceCommit::form)
+        CompletableFuture<TxnResult> result = once.runFor(firstWritten(request), Need.OUTCOME_ACROSS_SITES, exactlyOnceCommit::form)
                 .thenCompose(exactlyOnceCommit::answer)
                 .thenApply(response -> {
                     backend.observeRevision(response.getHeader().getRevision());

@@ -10,7 +10,7 @@ import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.EndpointBalancer;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.IdempotentTxnRetrier;
-import io.lockstep.client.internal.call.NumberedWriteRouter;
+import io.lockstep.client.internal.call.NumberedWriteRouter.Need;
 import io.lockstep.client.internal.call.RpcCaller;
 import java.util.List;
 import java.util.Optional;
@@ -31,25 +31,27 @@ final class NumberedTxn {
 
     private final RpcCaller caller;
     private final TxnRequest withPlaceholder;
+    private final Need need;
     private final BooleanSupplier isNeeded;
     private final CompletableFuture<Optional<TxnOutcome>> outcome = new CompletableFuture<>();
 
-    private NumberedTxn(RpcCaller caller, TxnRequest withPlaceholder, BooleanSupplier isNeeded) {
+    private NumberedTxn(RpcCaller caller, TxnRequest withPlaceholder, Need need, BooleanSupplier isNeeded) {
         this.caller = caller;
         this.withPlaceholder = withPlaceholder;
+        this.need = need;
         this.isNeeded = isNeeded;
     }
 
     /** Completes with empty if nothing has happened, because this cluster needs idempotency keys. */
     static CompletableFuture<Optional<TxnOutcome>> run(
-            RpcCaller caller, Txn withPlaceholder, BooleanSupplier isNeeded) {
-        NumberedTxn txn = new NumberedTxn(caller, withPlaceholder.toRequest(), isNeeded);
+            RpcCaller caller, Txn withPlaceholder, Need need, BooleanSupplier isNeeded) {
+        NumberedTxn txn = new NumberedTxn(caller, withPlaceholder.toRequest(), need, isNeeded);
         txn.send();
         return txn.outcome;
     }
 
     private void send() {
-        caller.numbered(KVGrpc.getTxnMethod(), withoutPlaceholder(withPlaceholder), NumberedWriteRouter.Need.OUTCOME)
+        caller.numbered(KVGrpc.getTxnMethod(), withoutPlaceholder(withPlaceholder), need)
                 .whenComplete((response, wrapped) -> {
                     if (wrapped == null) {
                         outcome.complete(response.map(this::outcomeOf));

@@ -12,6 +12,7 @@ import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.backend.KeyspaceBackend;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.NumberedWriteRouter.Need;
 import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.call.SingleKeyResults;
 import io.lockstep.client.internal.call.ValueDecoder;
@@ -119,7 +120,7 @@ public final class ReadModifyWrite<V> {
                 .then(change, idempotencyKey.change(ByteString.EMPTY))
                 .otherwise(Op.get(key));
         writing = true;
-        after(once.runFor(key, form), outcome -> {
+        after(once.runFor(key, Need.OUTCOME, form), outcome -> {
             if (outcome.happened()) {
                 backend.observeRevision(outcome.revision());
                 result.complete(value);
