@@ -11,12 +11,12 @@ public enum Ack {
     QUORUM(io.lockstep.api.Ack.ACK_QUORUM),
     /**
      * Every member has applied the write, so a stale read sees it at any member. If some members have not confirmed
-     * this by the deadline, {@link Acked#missing} lists them; the write is committed nonetheless.
+     * this by the deadline, the write is committed nonetheless, and the call throws an {@link UnconfirmedWrite}.
      */
     ALL(io.lockstep.api.Ack.ACK_ALL),
     /**
      * Every site that shares the key has merged the write. If some sites have not confirmed this by the deadline,
-     * {@link Acked#missingSites} names them; the write is committed nonetheless, and reaches them later.
+     * the write is committed nonetheless, and the call throws an {@link UnconfirmedWrite}.
      */
     SITES(io.lockstep.api.Ack.ACK_SITES);
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The result of a write.
+ * The result of a write. If members or sites are missing, a keyspace throws it as an {@link UnconfirmedWrite}.
  *
  * @param revision the store's revision after the write; empty with {@link Ack#ACCEPTED}, where the write has no
  *     revision yet and may be lost
@@ -47,7 +47,7 @@ public record Acked(OptionalLong revision, List<Long> missing, List<String> miss
                 header.getAckMissingSitesList());
     }
 
-    /** Returns a readable summary, like {@code committed as revision 42, not reported by 8e9e05c52164694d}. */
+    /** Returns a readable summary, like {@code committed as revision 42, but not confirmed by 8e9e05c52164694d}. */
     @Override
     public String toString() {
         if (revision.isEmpty()) {
@@ -55,7 +55,7 @@ public record Acked(OptionalLong revision, List<Long> missing, List<String> miss
         }
         List<String> names =
                 missingSites.isEmpty() ? missing.stream().map(Long::toHexString).toList() : missingSites;
-        String away = names.isEmpty() ? "" : ", not reported by " + String.join(", ", names);
+        String away = names.isEmpty() ? "" : ", but not confirmed by " + String.join(", ", names);
         return "committed as revision " + revision.getAsLong() + away;
     }
 }

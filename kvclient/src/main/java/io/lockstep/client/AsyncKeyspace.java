@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import static io.lockstep.client.UnconfirmedWrite.requireConfirmed;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CheckReturnValue;
@@ -51,8 +52,10 @@ import java.util.function.Function;
 /**
  * The calls of a {@link Keyspace}, with futures. Nothing blocks. Thread safe.
  *
- * <p>A future fails with a {@link DefiniteFailure}, an {@link UnknownOutcome}, or the exception that your codec or
- * action has thrown. Cancelling a future cancels its call, but a write may still happen. Futures complete on the
+ * <p>A future fails with a {@link DefiniteFailure}, an {@link UnknownOutcome}, an {@link UnconfirmedWrite}, or the
+ * exception that your codec or action has thrown.
+ *
+ * <p>Cancelling a future cancels its call, but a write may still happen. Futures complete on the
  * client's callback executor. Your callbacks may make blocking calls there, but must not wait for another of these
  * futures, which may need the same threads.
  */
@@ -223,7 +226,7 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#put(ByteString, ByteString, PutOptions)}. */
     public CompletableFuture<Acked> put(ByteString key, ByteString value, PutOptions options) {
-        return delivery.of(backend.put(options.toRequest(key, value)), Acked::of);
+        return delivery.of(backend.put(options.toRequest(key, value)), put -> requireConfirmed(Acked.of(put)));
     }
 
     /** See {@link Keyspace#put(String, Object, Codec)}. */
@@ -308,12 +311,14 @@ public final class AsyncKeyspace {
     /** See {@link Keyspace#commit(Txn)}. */
     public CompletableFuture<TxnResult> commit(Txn txn) {
         requireNonNull(txn, "txn");
-        return delivery.of(backend.txn(txn::toRequest), TxnResult::of);
+        return delivery.of(backend.txn(txn::toRequest), response -> requireConfirmed(TxnResult.of(response)));
     }
 
     /** See {@link Keyspace#commitOnce(Txn)}. */
     public CompletableFuture<TxnResult> commitOnce(Txn txn) {
-        return delivery.of(ExactlyOnceCommit.start(parts.once(), backend, txn.in(backend.prefix())), result -> result);
+        return delivery.of(
+                ExactlyOnceCommit.start(parts.once(), backend, txn.in(backend.prefix())),
+                UnconfirmedWrite::requireConfirmed);
     }
 
     /** See {@link Keyspace#update(String, Function)}. The function runs on the callback executor. */

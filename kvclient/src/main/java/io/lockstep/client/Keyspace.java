@@ -30,6 +30,9 @@ import java.util.function.Function;
  * <p>A call that fails throws a {@link DefiniteFailure} or an {@link UnknownOutcome}. An interrupt cancels the call,
  * keeps the thread's flag and throws {@link CancellationException}; a write may still happen. Codecs and actions run on
  * the caller's thread.
+ *
+ * <p>A write with {@link Ack#ALL} or {@link Ack#SITES} throws an {@link UnconfirmedWrite} if it is committed, but not
+ * everybody has confirmed it.
  */
 public final class Keyspace {
     private final ClientComponents parts;

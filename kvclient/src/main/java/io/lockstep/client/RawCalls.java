@@ -35,6 +35,9 @@ import java.util.function.Consumer;
 /**
  * Calls on keys with etcd's own messages, for tools that need every field. Applications use {@link KvClient#keys}.
  * Retries, failures and futures work as in an {@link AsyncKeyspace}. Thread safe.
+ *
+ * <p>Each response is returned as the server has sent it. So a tool that sets {@code ack} must check the header's
+ * {@code ack_missing}, as any gRPC client must.
  */
 public final class RawCalls {
     private final RpcCaller caller;

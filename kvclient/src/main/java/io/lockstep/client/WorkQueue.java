@@ -22,6 +22,7 @@ import io.lockstep.client.internal.queue.QueueKeyLayout;
 import io.lockstep.client.internal.queue.WorkerPool;
 import io.lockstep.client.internal.queue.WorkerSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -130,6 +131,8 @@ public final class WorkQueue {
          * @return false if a condition of the transaction did not hold. Then its {@code otherwise} steps have run, and
          *     this consumer still holds the item
          * @throws DefiniteFailure if this consumer no longer holds the item
+         * @throws UnconfirmedWrite if the transaction waits for members or sites that have not confirmed it. Its result
+         *     has succeeded if the item is finished, and has no reads
          */
         public boolean done(Txn own) {
             claimed.noteUnfinished("item.done(txn) failed, and the handler returned normally");
@@ -141,12 +144,14 @@ public final class WorkQueue {
                         Status.Code.FAILED_PRECONDITION,
                         "this consumer no longer has the item: its lease has ended, or the item was finished or released");
             }
-            if (!outcome.note().equals(DONE)) {
+            boolean done = outcome.note().equals(DONE);
+            if (done) {
+                claimed.noteFinished();
+            } else {
                 claimed.noteUnfinished("a condition of item.done(txn) did not hold");
-                return false;
             }
-            claimed.noteFinished();
-            return true;
+            return UnconfirmedWrite.requireConfirmed(new TxnResult(done, List.of(), Acked.of(outcome.header())))
+                    .succeeded();
         }
 
         private Txn finish(Txn own, IdempotencyKey idempotencyKey) {

@@ -107,7 +107,10 @@ class FrozenMemberTest extends OnThreeNodes {
             long before = keys.put("numbered", "1", all).join().revision().orElseThrow();
             cluster.pause(frozen);
 
-            assertThat(keys.put("numbered", "2", all)).succeedsWithin(WAIT);
+            assertThat(keys.put("numbered", "2", all))
+                    .failsWithin(WAIT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(UnconfirmedWrite.class);
             cluster.recover();
             assertThat(keys.put("numbered", "3").join().revision().orElseThrow())
                     .isEqualTo(before + 2);

@@ -131,7 +131,7 @@ final class ValuesTest {
 
         assertThat(Acked.of(all))
                 .isEqualTo(new Acked(OptionalLong.of(42), List.of(0xcafeL), List.of()))
-                .hasToString("committed as revision 42, not reported by cafe");
+                .hasToString("committed as revision 42, but not confirmed by cafe");
         assertThat(Acked.of(accepted).revision()).isEmpty();
         assertThat(Acked.of(accepted)).hasToString("accepted, and may be lost");
     }

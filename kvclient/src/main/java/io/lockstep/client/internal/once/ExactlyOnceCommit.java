@@ -1,9 +1,7 @@
 package io.lockstep.client.internal.once;
 
-import io.lockstep.client.internal.call.NumberedWriteRouter.Need;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RequestOp;
-import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.client.Ack;
@@ -14,6 +12,7 @@ import io.lockstep.client.TxnResult;
 import io.lockstep.client.internal.backend.KeyspaceBackend;
 import io.lockstep.client.internal.call.AttemptFailure;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.NumberedWriteRouter.Need;
 import io.lockstep.client.internal.call.RpcCaller;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,7 +48,8 @@ public final class ExactlyOnceCommit {
             return Futures.map(backend.txn(prefix -> request), TxnResult::of);
         }
         ExactlyOnceCommit exactlyOnceCommit = new ExactlyOnceCommit(once.caller(), txn, request);
-        CompletableFuture<TxnResult> result = once.runFor(firstWritten(request), Need.OUTCOME_ACROSS_SITES, exactlyOnceCommit::form)
+        CompletableFuture<TxnResult> result = once.runFor(
+                        firstWritten(request), Need.OUTCOME_ACROSS_SITES, exactlyOnceCommit::form)
                 .thenCompose(exactlyOnceCommit::answer)
                 .thenApply(response -> {
                     backend.observeRevision(response.getHeader().getRevision());
@@ -78,13 +78,12 @@ public final class ExactlyOnceCommit {
 
     /** Returns the response of the user's transaction, and reconstructs it if it was lost. */
     private CompletableFuture<TxnResponse> answer(TxnOutcome outcome) {
-        ResponseHeader header = outcome.response().getHeader().toBuilder()
-                .setRevision(outcome.revision())
-                .build();
         boolean held = outcome.note().equals(THEN);
         return steps(outcome, held ? ofThen : ofOtherwise)
-                .thenApply(steps ->
-                        steps.toBuilder().setHeader(header).setSucceeded(held).build());
+                .thenApply(steps -> steps.toBuilder()
+                        .setHeader(outcome.header())
+                        .setSucceeded(held)
+                        .build());
     }
 
     private CompletableFuture<TxnResponse> steps(TxnOutcome outcome, RepeatableTxnReads reads) {

@@ -162,6 +162,9 @@ public final class ExactlyOnceTxn {
                     failed(failure);
                 } else if (shown(response).getValue().equals(STOPPED)) {
                     stopped.run();
+                } else if (form.apply(idempotencyKey).toRequest().getAck() != io.lockstep.api.Ack.ACK_UNSET) {
+                    // This response has not waited for the members or sites that the transaction asked for.
+                    failed(caller.refusal(Status.Code.UNAVAILABLE, "the response with the confirmations was lost"));
                 } else {
                     changed(response);
                 }

@@ -1,6 +1,7 @@
 package io.lockstep.client.internal.once;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnResponse;
 
 /**
@@ -18,5 +19,10 @@ public record TxnOutcome(ByteString note, long revision, TxnResponse response) {
 
     public boolean happened() {
         return revision != 0;
+    }
+
+    /** Returns the header of the response, with the revision of the transaction's changes. */
+    public ResponseHeader header() {
+        return response.getHeader().toBuilder().setRevision(revision).build();
     }
 }
