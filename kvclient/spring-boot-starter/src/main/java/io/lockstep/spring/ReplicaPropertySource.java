@@ -25,7 +25,11 @@ final class ReplicaPropertySource extends EnumerablePropertySource<Replica> {
 
     /** A key or a value that is not text must not disturb the other properties. */
     static String name(KeyValue key) {
-        return SEPARATOR.matcher(key.keyBytes().toStringUtf8()).replaceAll(".");
+        return withDots(key.keyBytes().toStringUtf8());
+    }
+
+    private static String withDots(String name) {
+        return SEPARATOR.matcher(name).replaceAll(".");
     }
 
     /** If two keys have the same name, the first one counts, so {@code db.url} wins over {@code db/url}. */
@@ -48,12 +52,12 @@ final class ReplicaPropertySource extends EnumerablePropertySource<Replica> {
 
     @Override
     public @Nullable String getProperty(String name) {
-        KeyValue key = keysByName().get(name);
+        KeyValue key = keysByName().get(withDots(name));
         return key == null ? null : key.value();
     }
 
     @Override
     public boolean containsProperty(String name) {
-        return keysByName().containsKey(name);
+        return keysByName().containsKey(withDots(name));
     }
 }

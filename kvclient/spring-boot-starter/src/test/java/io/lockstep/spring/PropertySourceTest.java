@@ -3,9 +3,11 @@ package io.lockstep.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
+import io.lockstep.client.PutOptions;
 import io.lockstep.client.Replica;
 import io.lockstep.client.Txn;
 import io.lockstep.node.embedded.EmbeddedCluster;
@@ -129,6 +131,18 @@ final class PropertySourceTest {
             config.put("db.url", "with a dot");
             assertThat(nextEvent(context)).containsExactly("db.url");
             assertThat(environment.getProperty("db.url")).isEqualTo("with a dot");
+        }
+    }
+
+    @Test
+    void placeholder_thatSpellsAKeyWithItsSlashes_getsItsValue_alsoNextToABinaryKey() {
+        config.put("db/url", "new");
+        config.put("db/keystore", ByteString.copyFrom(new byte[] {(byte) 0xfe}), PutOptions.DEFAULT);
+        try (var context = application().run()) {
+            Environment environment = context.getEnvironment();
+
+            assertThat(environment.resolvePlaceholders("${db/url:old}")).isEqualTo("new");
+            assertThat(environment.containsProperty("db/url")).isTrue();
         }
     }
 
