@@ -48,8 +48,8 @@ final class ExportReader {
         require(value.isPresent(), "\"value\" is missing; write \"\" for an empty one");
         require(
                 (lease == 0) == (ttl == 0),
-                "\"lease\" and \"ttl\" belong together; add the \"ttl\" in seconds if the lease had ended before the"
-                        + " export, or remove both for a key that never expires");
+                "\"lease\" and \"ttl\" belong together; if the lease had ended before the export, delete the line or"
+                        + " add a \"ttl\" in seconds; remove both for a key that never expires");
         require(ttl <= MAX_TTL_SECONDS, "\"ttl\" is " + ttl + "; it may be " + MAX_TTL_SECONDS + " seconds at most");
         if (!key.startsWith(prefix)) {
             throw new IllegalArgumentException(
