@@ -65,7 +65,8 @@ final class RecordedSite implements AutoCloseable {
 
     /** Returns the flags that a restore shares with the node. */
     String identity() {
-        return "--name " + name + " --data-dir " + folder.resolve(name) + " --initial-advertise-peer-urls " + peerUrl;
+        return "--name " + name + " --data-dir " + folder.resolve(name) + " --initial-advertise-peer-urls " + peerUrl
+                + " --initial-cluster " + name + "=" + peerUrl;
     }
 
     /** Starts the node, and waits until it advertises the relay's address with each of these schemes. */

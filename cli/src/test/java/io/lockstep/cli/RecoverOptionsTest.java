@@ -99,6 +99,7 @@ final class RecoverOptionsTest {
                         --mark-compacted  | --follow REFUSED
                         --skip-hash-check
                         --follow 127.0.0.1:3
+                        --discovery-srv example.test
                         """.replace(
                                 "REFUSED", "--data-dir " + folder.resolve("new") + ": "))
                 .check(folder, optionsOf("restore"));

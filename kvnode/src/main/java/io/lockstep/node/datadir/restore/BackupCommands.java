@@ -198,6 +198,8 @@ public final class BackupCommands {
                     + " or empty. Restore each member from the same file and with the same options, then start"
                     + " them. Reads the same variables and settings file as a node.")
     static final class RestoreCommand implements Callable<Integer> {
+        private static final List<String> DEFAULT_PEERS = List.of("localhost:2380", "127.0.0.1:2380");
+
         @ParentCommand
         private @Nullable BackupCommands parent;
 
@@ -242,11 +244,15 @@ public final class BackupCommands {
                                 + " backup must be of that cluster, or of another one that follows it.")
         private List<String> source = List.of();
 
+        /** A settings file may name the members this way, but a restore does not look them up. */
+        @Option(names = "--discovery-srv", hidden = true)
+        private String discoveryDomain = "";
+
         @Override
         public Integer call() throws IOException {
             String name = flags.value(Settings.NAME);
             Map<String, HostPort> members =
-                    flags.given(Settings.INITIAL_CLUSTER).orElseGet(() -> Map.of(name, ownAddress()));
+                    flags.given(Settings.INITIAL_CLUSTER).orElseGet(() -> alone(name));
             flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS).ifPresent(url -> Founding.check(name, url, members));
             Path target = flags.given(Settings.DATA_DIR)
                     .orElseGet(() ->
@@ -280,6 +286,23 @@ public final class BackupCommands {
             return TlsPolicy.hasScheme(endpoint)
                     ? HostPort.parse("follow", endpoint).url()
                     : HostPort.parse("follow", "http://" + endpoint).authority();
+        }
+
+        /**
+         * Returns a cluster of this member alone. As in etcd, a member with a name or an address of its own must list its
+         * cluster, because members that were restored without that list would each serve their own. A node's settings
+         * file without other members says that there are none.
+         */
+        private Map<String, HostPort> alone(String name) {
+            HostPort own = ownAddress();
+            boolean isDefault = name.equals(Settings.NAME.standard()) && DEFAULT_PEERS.contains(own.authority());
+            if (!discoveryDomain.isEmpty()
+                    || (!isDefault && flags.given(Settings.CONFIG_FILE).isEmpty())) {
+                throw new ConfigException(
+                        "--initial-cluster is missing: list all members of the new cluster. If this is"
+                                + " the only one, add --initial-cluster " + name + "=" + own.url());
+            }
+            return Map.of(name, own);
         }
 
         /** The peer address for a single-member cluster: the advertised one, or else the one to listen on. */

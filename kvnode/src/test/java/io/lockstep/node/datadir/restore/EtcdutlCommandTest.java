@@ -15,12 +15,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the program as a process, because it depends on the working directory and on variables. */
 @Tag("full")
@@ -79,9 +83,42 @@ final class EtcdutlCommandTest {
         assertThat(
                         run(
                                 0,
-                                "--name n1 --skip-hash-check snapshot --wal-dir wal restore saved.db --initial-memory-map-size=1 --timeout 1s"))
+                                "--name n1 --initial-cluster n1=http://localhost:2380 --skip-hash-check snapshot --wal-dir wal restore saved.db --initial-memory-map-size=1 --timeout 1s"))
                 .contains("--wal-dir is ignored", "for member n1 in n1.etcd");
         assertThat(folder.resolve("n1.etcd/state")).isDirectory();
+    }
+
+    @Test
+    void restore_ofANamedMemberWithoutItsCluster_isRefused_andTheAdviceWorks() throws Exception {
+        String restore = "snapshot restore saved.db --name n2 --initial-advertise-peer-urls http://10.0.0.2:2380";
+
+        String refusal = run(2, restore);
+
+        assertThat(refusal).contains("--initial-cluster is missing");
+        assertThat(folder.resolve("n2.etcd")).doesNotExist();
+        run(0, restore + refusal.strip().replaceAll("(?s).* add( --initial-cluster )", "$1"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, --initial-cluster-token=t, ",
+        "0, --initial-advertise-peer-urls=http://localhost:2380, ",
+        "0, --initial-advertise-peer-urls=http://127.0.0.1:2380, ",
+        "2, --name=n1, ",
+        "2, --initial-advertise-peer-urls=http://10.0.0.1:2380, ",
+        "2, --listen-peer-urls=http://10.0.0.1:2380, ",
+        "0, --listen-peer-urls=http://10.0.0.1:2380, name: n1",
+        "2, --listen-peer-urls=http://10.0.0.1:2380, discovery-srv: example.test"
+    })
+    void restore_withoutAList_isOnlyForTheDefaultMemberOrASettingsFileOfOne(
+            int exitCode, String option, @Nullable String setting, @TempDir Path temp) throws IOException {
+        List<String> words = new ArrayList<>(List.of(
+                "restore", folder.resolve("saved.db").toString(), "--data-dir=" + temp.resolve("data"), option));
+        if (setting != null) {
+            words.add("--config-file=" + Files.writeString(temp.resolve("lockstep.yaml"), setting));
+        }
+
+        assertThat(BackupCommands.run(words.toArray(String[]::new))).isEqualTo(exitCode);
     }
 
     @Test
