@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -89,11 +90,13 @@ final class CurrentBackupTest {
             assertThat(save("--endpoints " + cluster.endpoint((cut + 1) % 3)).exitCode())
                     .isZero();
             cluster.stop(cut);
-            assertThat(save("--data-dir " + directory).err()).contains("name another file");
-            try (EmbeddedCluster wiped = EmbeddedCluster.start(1)) {
-                assertThat(save("--endpoints " + wiped.endpoint(0)).err()).contains("name another file");
+            assertThat(save("--data-dir " + directory).err()).contains("is kept as");
+            try (Stream<Path> files = Files.list(temp)) {
+                assertThat(files.filter(file -> file.toString().contains(".kept-")))
+                        .extracting(file ->
+                                BackupReader.check(file, false).manifest().getRevision())
+                        .containsExactly(good.getRevision(), good.getRevision());
             }
-            assertThat(saved().getRevision()).isEqualTo(good.getRevision());
         }
     }
 

@@ -34,14 +34,16 @@ public final class OutputFile {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** Decides whether a file may be replaced by one that is complete, and throws if not. */
-    public interface Check {
-        void require(Path replaced, Path replacement) throws IOException;
+    /** Runs when the new content is completely on disk, just before it replaces a file that has content. */
+    public interface BeforeReplacing {
+        void run(Path replaced, Path replacement) throws IOException;
     }
 
     private final Path path;
     /** The standard output stream, if that is the destination; otherwise empty. */
     private final Optional<PrintStream> standard;
+
+    private BeforeReplacing beforeReplacing = (replaced, replacement) -> {};
 
     private OutputFile(Path path, Optional<PrintStream> standard) {
         this.path = path;
@@ -61,6 +63,10 @@ public final class OutputFile {
         return STANDARD_OUTPUT.contains(name)
                 ? new OutputFile(Path.of(name), Optional.of(console.out()))
                 : new OutputFile(console.folder().resolve(name), Optional.empty());
+    }
+
+    public void beforeReplacing(BeforeReplacing step) {
+        beforeReplacing = step;
     }
 
     public boolean isStandardOutput() {
@@ -84,10 +90,6 @@ public final class OutputFile {
     }
 
     public void write(Content content) throws IOException {
-        write(content, (replaced, replacement) -> {});
-    }
-
-    public void write(Content content, Check check) throws IOException {
         if (standard.isPresent()) {
             stream(content, new Checked(standard.get()));
             return;
@@ -97,7 +99,7 @@ public final class OutputFile {
             throw new IOException(path + " is a folder");
         }
         if (!Files.exists(target) || Files.isRegularFile(target)) {
-            replace(target, content, check);
+            replace(target, content);
             return;
         }
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.WRITE)) {
@@ -127,7 +129,7 @@ public final class OutputFile {
         return target;
     }
 
-    private static void replace(Path target, Content content, Check check) throws IOException {
+    private void replace(Path target, Content content) throws IOException {
         Path parent = target.toAbsolutePath().getParent();
         if (parent != null && Files.notExists(parent)) {
             throw new NoSuchFileException(parent.toString());
@@ -142,7 +144,9 @@ public final class OutputFile {
                 stream(content, Channels.newOutputStream(channel));
                 channel.force(true);
             }
-            check.require(target, part);
+            if (hasContent()) {
+                beforeReplacing.run(target, part);
+            }
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             PosixFiles.sync(target.resolveSibling("."));
         } finally {

@@ -14,11 +14,9 @@ import java.nio.file.Path;
 final class OfflineBackup {
     private OfflineBackup() {}
 
-    /** @param replaced the file that the backup will replace, if there is one */
-    static void save(Path directory, OutputFile target, Path replaced, Console console) throws IOException {
+    static void save(Path directory, OutputFile target, Console console) throws IOException {
         try (ProgressIndicator progress = ProgressIndicator.of(console, "reading " + directory);
                 OfflineMemberState member = OfflineMemberState.read(directory, target.workFolder())) {
-            ReplacedBackup.requireNotNewer(replaced, member.revision());
             progress.step("saving the backup");
             target.write(out -> member.writeTo(progress.counting(out)));
             console.note("the backup ends at revision " + member.revision() + " and index " + member.lastIndex()

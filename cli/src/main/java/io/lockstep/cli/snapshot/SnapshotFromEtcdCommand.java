@@ -52,7 +52,7 @@ final class SnapshotFromEtcdCommand extends ClientCommand {
                     + " backup would have no users; \"etcdctl snapshot save\" writes a file that has them, and that"
                     + " \"kv snapshot restore\" accepts");
         }
-        OutputFile target = OutputFile.named(RawArgumentBytes.text(file), console());
+        OutputFile target = ReplacedBackup.keptAt(file, console());
         try {
             String done = EtcdToBackupCopier.save(client, target, target.workFolder(), console());
             if (target.isStandardOutput()) {

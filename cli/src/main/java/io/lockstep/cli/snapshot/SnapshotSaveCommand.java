@@ -23,7 +23,6 @@ import io.lockstep.proto.text.ShellQuoting;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -41,7 +40,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "The backup comes from the first endpoint that proves that it is up to date. An existing file is replaced"
-                    + " only by a complete backup whose checksum is right.",
+                    + " only by a complete backup whose checksum is right. If it may have changes that the new backup"
+                    + " lacks, it is kept as FILE.kept-NUMBER.",
             "",
             "Examples:",
             "  kv snapshot save backup.db",
@@ -144,9 +144,7 @@ final class SnapshotSaveCommand extends ClientCommand {
             if (dataDirectory == null) {
                 PointInTimeState.save(archive, target, console());
             } else {
-                Path folder = console().folder();
-                Path replaced = folder.resolve(RawArgumentBytes.text(file));
-                OfflineBackup.save(folder.resolve(RawArgumentBytes.text(dataDirectory)), target, replaced, console());
+                OfflineBackup.save(console().folder().resolve(RawArgumentBytes.text(dataDirectory)), target, console());
             }
         });
         print(out);
@@ -154,7 +152,7 @@ final class SnapshotSaveCommand extends ClientCommand {
     }
 
     private void save(OutputBuffer out, Saver saver) {
-        OutputFile target = OutputFile.named(RawArgumentBytes.text(file), console());
+        OutputFile target = ReplacedBackup.keptAt(file, console());
         try {
             if (format == FileFormat.lockstep) {
                 saver.saveTo(target);
@@ -212,28 +210,19 @@ final class SnapshotSaveCommand extends ClientCommand {
         firstByte = -1;
         try (ProgressIndicator progress =
                 ProgressIndicator.of(console(), "waiting for " + from + " to make a backup")) {
-            target.write(
-                    stream -> {
-                        ProgressIndicator.Counted counted = progress.counting(stream);
-                        client.maintenance().snapshot(from, consistency, new FirstByte(counted), remaining -> {
-                            progress.step("saving the backup");
-                            counted.remaining(remaining);
-                        });
-                    },
-                    this::requireNotOlder);
+            target.write(stream -> {
+                ProgressIndicator.Counted counted = progress.counting(stream);
+                client.maintenance().snapshot(from, consistency, new FirstByte(counted), remaining -> {
+                    progress.step("saving the backup");
+                    counted.remaining(remaining);
+                });
+            });
         }
         if (format == FileFormat.lockstep && firstByte == 0) {
             console()
                     .note(from
                             + " has sent etcd's format, which has no stamps, sites or shared prefixes: it is an etcd, or etcd's"
                             + " proxy in front of a member with --snapshot-format etcd");
-        }
-    }
-
-    /** Whoever allows a stale backup has asked for one that may be older. */
-    private void requireNotOlder(Path replaced, Path replacement) throws IOException {
-        if (consistency.equals(Consistency.linearizable())) {
-            ReplacedBackup.requireNotNewer(replaced, replacement);
         }
     }
 

@@ -61,7 +61,7 @@ final class TimelineFaults {
                 });
     }
 
-    /** After a wipe, the previous backup may have a higher revision, and {@code kv} would not replace it. */
+    /** Deletes the previous backup, which {@code kv} would keep after a wipe. */
     private static ProblemList save(Cluster cluster) throws IOException {
         Files.deleteIfExists(folder(cluster).resolve(BACKUP));
         return kvAt(cluster, cluster, "snapshot", "save", BACKUP);

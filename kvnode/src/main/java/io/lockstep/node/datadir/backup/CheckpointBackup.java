@@ -26,6 +26,7 @@ public final class CheckpointBackup {
         return BackupManifest.newBuilder()
                 .setStateFormat(checkpointInfo.format())
                 .setRevision(checkpointInfo.revision())
+                .setHistory(checkpointInfo.history())
                 .setCompactRevision(checkpointInfo.compactRevision())
                 .setAppliedIndex(checkpointInfo.appliedIndex())
                 .setTerm(checkpointInfo.term())

@@ -10,6 +10,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.apply.CheckpointContents;
 import io.lockstep.node.state.mvcc.RevisionBounds;
 import io.lockstep.node.state.mvcc.VersionsByRevision;
+import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteUsers;
 import java.nio.ByteBuffer;
@@ -28,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EtcdSnapshotStreamer implements BackupPieces {
     private static final long ETCD_QUOTA_BYTES = 2L << 30;
+
+    // A timeline takes at most 57 bytes and a term id 22, so these fit into the first page.
+    private static final int MAX_TIMELINES = 30;
+    private static final int MAX_TERM_IDS = 100;
 
     private final CheckpointContents state;
     private final MessageDigest digest = Digests.sha256();
@@ -80,9 +85,28 @@ public final class EtcdSnapshotStreamer implements BackupPieces {
             requireNotInterrupted();
         }
         this.pages = new BoltPageWriter(buckets.all(true));
-        this.node = ByteBuffer.wrap(measured.head());
+        this.node = withHistory(ByteBuffer.wrap(measured.head()));
         this.remainingBytes = measured.sizeBytes();
         warnings(versions, revisions).forEach(listener::warning);
+    }
+
+    /**
+     * Writes the length and the bytes of the newest history into the unused rest of the first page, where {@code kv}
+     * compares it before it replaces a backup. A row would outlive a restore, and then describe the wrong data. etcd
+     * overwrites this page instead.
+     */
+    private ByteBuffer withHistory(ByteBuffer head) {
+        byte[] history = History.newBuilder()
+                .addAllTimelines(newest(state.site().getTimelinesList(), MAX_TIMELINES))
+                .addAllMarks(newest(state.site().getMarksList(), MAX_TERM_IDS))
+                .setRevision(state.revisions().current())
+                .build()
+                .toByteArray();
+        return head.putInt(BoltFile.META_BYTES, history.length).put(BoltFile.META_BYTES + Integer.BYTES, history);
+    }
+
+    private static <T> List<T> newest(List<T> list, int count) {
+        return list.subList(Math.max(0, list.size() - count), list.size());
     }
 
     private static void requireExportable(CheckpointContents state) throws BackupException {

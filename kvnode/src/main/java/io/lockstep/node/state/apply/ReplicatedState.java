@@ -17,7 +17,9 @@ import io.lockstep.node.state.storage.StorageException;
 import io.lockstep.node.state.writer.DeduplicationSummary;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.share.Share;
+import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.timeline.SiteHistoryRelation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -298,7 +300,11 @@ public final class ReplicatedState implements AutoCloseable {
      * @param format which software can read it: see {@link #requireFormat}
      */
     public record CheckpointInfo(
-            long revision, long compactRevision, long appliedIndex, long term, long keys, int format) {}
+            History history, long compactRevision, long appliedIndex, long term, long keys, int format) {
+        public long revision() {
+            return history.getRevision();
+        }
+    }
 
     /**
      * @param holder where the state is, such as "the state in the backup"; the error message starts with it
@@ -330,8 +336,9 @@ public final class ReplicatedState implements AutoCloseable {
         try (ReadView view = frozen.view()) {
             atOnce.accept(view);
             long keys = view.range(COUNT_ALL_KEYS).count();
+            History history = SiteHistoryRelation.history(view.site(), view.revision());
             contents = new CheckpointInfo(
-                    view.revision(), view.compactRevision(), view.appliedIndex(), view.term(), keys, frozen.format());
+                    history, view.compactRevision(), view.appliedIndex(), view.term(), keys, frozen.format());
         }
         try {
             SstVerifier.verify(target);
