@@ -118,6 +118,23 @@ final class LocalClusterTest {
     }
 
     @Test
+    void archiveWithHistory_stopsAClusterThatLostItsDisks_butNotOneThatWasWiped() throws IOException {
+        String[] up = {"up", "--client-ports", ports.get(0).toString(), "--wait", "120s", "--archive", "archive"};
+        assertDone(kv.run(up));
+        assertDone(kv.run("put", "k", "v"));
+        assertDone(kv.run("down"));
+        Files.move(folder.resolve(".lockstep/node1"), folder.resolve("lost"));
+
+        KvRun.Result refused = kv.run(up);
+
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err()).contains("has no data", "kv recover");
+        assertDone(kv.run("down", "--wipe"));
+        assertDone(kv.run(up));
+        assertThat(kv.run("get", "k").out()).isEmpty();
+    }
+
+    @Test
     void cluster_upWriteKillStartDownUpWipe_keepsWhatWasWritten() throws IOException {
         KvRun.Result first = up();
         assertDone(first);

@@ -36,6 +36,9 @@ public final class LocalCluster implements AutoCloseable {
     private static final String LOCK_FILE = "lock";
     static final String UNARCHIVED = "the archive may lack the last changes";
 
+    /** Exists until the first start. Only a cluster that the user has just made may start empty next to an archive. */
+    private static final String NEW_FILE = "cluster.new";
+
     private final LocalSite site;
     private final Path directory;
     private final Console console;
@@ -95,6 +98,7 @@ public final class LocalCluster implements AutoCloseable {
         if (found.isEmpty()) {
             LocalClusterFile made = new LocalClusterFile(newToken(), clientPorts.orElse(defaultPorts));
             made.write(directory);
+            Files.writeString(directory.resolve(NEW_FILE), "");
             // The folder may be inside a git repository, and must not be committed.
             Files.writeString(directory.resolve(".gitignore"), "*\n");
             found = Optional.of(made);
@@ -193,7 +197,13 @@ public final class LocalCluster implements AutoCloseable {
                                 : ""));
             }
         }
-        LocalArchiveSettings.in(directory).noteIgnoredVariables(console);
+        LocalArchiveSettings archive = LocalArchiveSettings.in(directory);
+        archive.noteIgnoredVariables(console);
+        if (Files.deleteIfExists(directory.resolve(NEW_FILE)) && !archive.url().isEmpty()) {
+            for (LocalNode node : nodes()) {
+                node.allowEmptyStart();
+            }
+        }
         for (LocalNode node : stopped) {
             if (node.hasCrashed()) {
                 console.printLine(node.name() + " ended without \"kv down\" or \"kv kill\": starting it again");
@@ -275,6 +285,7 @@ public final class LocalCluster implements AutoCloseable {
         for (String own : List.of(
                 "cluster.properties",
                 ".gitignore",
+                NEW_FILE,
                 SharingSiteSetup.MARKER_FILE,
                 LocalArchiveSettings.URL_FILE,
                 LocalArchiveSettings.KEY_PATH_FILE,

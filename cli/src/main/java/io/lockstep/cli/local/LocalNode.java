@@ -132,6 +132,12 @@ public final class LocalNode {
         return Optional.empty();
     }
 
+    /** Lets the node bootstrap a cluster although its archive has the history of an earlier one. */
+    void allowEmptyStart() throws IOException {
+        PosixFiles.createRestrictedDirectories(directory.resolve("data"));
+        Files.writeString(directory.resolve("data/START_EMPTY"), "");
+    }
+
     /** Starts the node so that it outlives the terminal, and returns its pid. */
     long start(Console console) throws IOException {
         PosixFiles.createRestrictedDirectories(log().resolveSibling(""));

@@ -10,6 +10,8 @@ import io.lockstep.api.AlarmType;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.cli.walk.Action.Outcome;
 import io.lockstep.node.NodeStartException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,6 +69,9 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
     Outcome wipe(WalkMachine at) {
         world.destroyDisk(at);
         at.history = new Object();
+        if (world.setup.archive()) {
+            allowEmptyStart(at);
+        }
         world.start(at);
         if (!world.setup.isCluster() || world.others(at).stream().noneMatch(WalkMachine::hasKeys)) {
             // A store that lost all its disks can't know its revisions, and its cluster id comes from its settings.
@@ -76,6 +81,15 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
             enableAuth(at);
         }
         return CHANGED;
+    }
+
+    /** archive.md, "Lost disks". */
+    private static void allowEmptyStart(WalkMachine at) {
+        try {
+            Files.createFile(Files.createDirectories(at.disk()).resolve("START_EMPTY"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void forgetPromises(WalkMachine at) {

@@ -116,6 +116,11 @@ final class ArchiveTest {
         return node;
     }
 
+    /** Lets a node bootstrap another cluster next to the archive's history. */
+    private void allowEmptyStart(String directory) throws IOException {
+        Files.createFile(Files.createDirectories(temp.resolve(directory)).resolve("START_EMPTY"));
+    }
+
     private KvNode startAndAwaitBase(String directory) {
         KvNode node = start(directory);
         archivedNow();
@@ -515,7 +520,7 @@ final class ArchiveTest {
         put(node, "k", "v");
         long before = now();
         node.close();
-        Files.createDirectory(temp.resolve("wiped"));
+        allowEmptyStart("wiped");
         Files.copy(temp.resolve("a/EMBEDDED"), temp.resolve("wiped/EMBEDDED"));
         startAndAwaitBase("wiped");
 
@@ -532,6 +537,7 @@ final class ArchiveTest {
     @Test
     void twoClusters_writeAtOnce_areListedUntilARunIsChosen() throws IOException {
         put(startAndAwaitBase("a"), "k", "a");
+        allowEmptyStart("b");
         put(start("b"), "k", "b");
         await().atMost(TIMEOUT)
                 .until(() -> store.restorableRanges().stream()
@@ -643,6 +649,7 @@ final class ArchiveTest {
         startAndAwaitBase("a").close();
         Set<String> encrypted = Set.copyOf(store.objects.keySet());
 
+        allowEmptyStart("b");
         for (String sameOrOtherCluster : List.of("a", "b")) {
             KvNode node = start(sameOrOtherCluster, Upkeep.DEFAULT.withArchive(withoutKey));
             await().atMost(TIMEOUT).until(() -> status(node).getArchiveProblem().contains("--archive-key-file"));
@@ -709,6 +716,7 @@ final class ArchiveTest {
     void base_ofTheNewestChainMissing_isReported_andNoOlderChainIsTheLatest() throws IOException {
         startAndAwaitBase("a").close();
         Set<String> older = Set.copyOf(store.objects.keySet());
+        allowEmptyStart("b");
         startAndAwaitBase("b").close();
         store.objects.keySet().removeIf(name -> name.endsWith(".base") && !older.contains(name));
 

@@ -23,6 +23,8 @@ public enum DataDirEntry {
     FORMAT("FORMAT"),
     EMBEDDED("EMBEDDED", STAYS),
     BOOTSTRAPPED("BOOTSTRAPPED"),
+    /** The operator's word that this member may bootstrap an empty cluster next to its archive. */
+    START_EMPTY("START_EMPTY"),
     JOIN("JOIN"),
     REJOIN("REJOIN", STAYS),
     RESTORING("RESTORING"),

@@ -30,7 +30,7 @@ final class ArchiverFactory {
         }
     }
 
-    private static EncryptingStore open(ArchiveSettings settings) throws IOException {
+    static EncryptingStore open(ArchiveSettings settings) throws IOException {
         return EncryptingStore.open(settings.url(), settings.keyFile(), true);
     }
 

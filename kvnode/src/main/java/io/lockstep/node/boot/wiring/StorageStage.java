@@ -80,6 +80,7 @@ final class StorageStage {
         RollingUpgradeCheck.check(config, tls.peer()); // before anything that an older release could trip over
         guardAgainstEtcd();
         identity = NodeIdentity.of(config, tls.peer(), isLost);
+        EmptyStartGuard.check(config, identity);
         completionExecutors = parts.opened(new CompletionExecutors());
         authentication = ComponentConfigs.authentication(context, identity.clusterId(), () -> heaps.get());
         parts.opened(authentication.passwords());
