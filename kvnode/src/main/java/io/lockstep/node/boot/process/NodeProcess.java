@@ -161,7 +161,8 @@ public final class NodeProcess implements Callable<Integer> {
             node = start(config, fatal);
         } catch (ConfigException e) {
             LogConfigurator.flush();
-            return refuse(e.getMessage() + sources.place(e));
+            int usage = refuse(e.getMessage() + sources.place(e));
+            return e.isTemporary() ? EXIT_NOT_STARTED : usage;
         } catch (Node.NotStarted e) {
             LogConfigurator.flush();
             System.err.println("kv node: " + LogTextEscaper.of(String.valueOf(e.getMessage())));

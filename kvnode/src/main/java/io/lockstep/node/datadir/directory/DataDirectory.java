@@ -65,7 +65,8 @@ public final class DataDirectory implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new ConfigException("--data-dir: \"" + path + "\" can't be used: " + ExceptionMessages.of(e)
-                    + (e instanceof AccessDeniedException ? "; " + accessAdvice(path) : ""));
+                            + (e instanceof AccessDeniedException ? "; " + accessAdvice(path) : ""))
+                    .asTemporary();
         }
     }
 
@@ -214,7 +215,8 @@ public final class DataDirectory implements AutoCloseable {
 
     private static ConfigException inUse(Path directory, String holder) {
         return new ConfigException("--data-dir: \"" + directory + "\" is in use by " + holder
-                + "; stop it, or give this node a folder of its own");
+                        + "; stop it, or give this node a folder of its own")
+                .asTemporary();
     }
 
     private static String read(FileChannel file) throws IOException {

@@ -47,11 +47,14 @@ public final class UnfinishedRestore implements Closeable {
     public static void requireNone(Path directory) {
         if (DataDirEntry.RECOVERING.isIn(directory)) {
             throw new ConfigException("--data-dir: the recovery of \"" + directory
-                    + "\" was interrupted or still runs: wait for it, or run the same \"kv recover\" again");
+                            + "\" was interrupted or still runs: wait for it, or run the same \"kv recover\" again")
+                    .asTemporary();
         }
         if (DataDirEntry.RESTORING.isIn(directory)) {
-            throw new ConfigException("--data-dir: the restore into \"" + directory
-                    + "\" was interrupted or still runs: wait for it, or run the same \"kv snapshot restore\" again");
+            throw new ConfigException(
+                            "--data-dir: the restore into \"" + directory
+                                    + "\" was interrupted or still runs: wait for it, or run the same \"kv snapshot restore\" again")
+                    .asTemporary();
         }
     }
 

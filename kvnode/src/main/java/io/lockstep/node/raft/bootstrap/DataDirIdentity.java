@@ -190,7 +190,8 @@ public final class DataDirIdentity {
                 "incarnation",
                 Integer.toString(config.me().address().incarnation()));
         if (!BootstrapProtocol.isRecorded(config)) {
-            throw RaftStartException.permanent("the data directory " + config.directory() + " has lost "
+            // The folder may have a disk of its own that is mounted late, so the start may be tried again.
+            throw new RaftStartException("the data directory " + config.directory() + " has lost "
                     + config.raftDirectory() + ", and with it this member's votes and acknowledged entries. "
                     + StartupLogChecks.RESTORE);
         }

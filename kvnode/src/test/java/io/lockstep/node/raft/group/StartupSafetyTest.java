@@ -170,6 +170,11 @@ class StartupSafetyTest {
             deleteTree(directory.resolve("raft"));
             deleteTree(directory.resolve("state"));
             assertRefused(cluster, "has lost", "This member must not start with this disk");
+            assertThatThrownBy(cluster.nodes.get(0)::start)
+                    .as("the folder's disk may be mounted late")
+                    .isInstanceOfSatisfying(
+                            RaftStartException.class,
+                            why -> assertThat(why.isFinal()).isFalse());
         }
     }
 
