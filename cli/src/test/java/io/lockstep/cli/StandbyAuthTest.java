@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class StandbyAuthTest {
     private static final String AS_ROOT = " --user root:pw";
     private static final String GRANT_ROOT = "user grant-role site root" + AS_ROOT;
-    private static final String OPEN = "anybody can read all keys here";
+    private static final String OPEN = "no keys are served here";
     private static final AuthSettings QUICK_PASSWORDS =
             new AuthSettings(TokenSettings.SIMPLE, Duration.ofMinutes(5), 4, false);
     private static final ConditionFactory SOON =
@@ -149,12 +149,26 @@ final class StandbyAuthTest {
         assertThat(refused("site promote --force")).contains("anybody could write here");
         assertThat(refused("site detach")).contains("anybody could write here");
         assertThat(strangerReads("second")).isFalse();
+        assertThat(refused("get first --consistency stale"))
+                .contains("serves no keys", "auth is enabled at the source but not at this member");
 
         at(standby).done("user add root:pw");
         at(standby).done("auth enable");
         SOON.until(() -> rootReads("second"));
         assertThat(refused("auth disable" + AS_ROOT)).contains("auth is enabled at the source");
         assertThat(strangerReads("first")).isFalse();
+    }
+
+    @Test
+    void standby_thatCopiesTheUsers_servesAgainAfterTheSourceDisablesAuth() {
+        at(source).done("auth enable");
+        at(source).done(GRANT_ROOT);
+        at(standby).done(follow);
+        SOON.until(() -> rootReads("first"));
+
+        at(source).done("auth disable" + AS_ROOT);
+
+        SOON.until(() -> strangerReads("first"));
     }
 
     @Test

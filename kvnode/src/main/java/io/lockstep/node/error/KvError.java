@@ -138,6 +138,8 @@ public enum KvError {
                     + " site"),
     /** The error's message also gives the reason for the refusal. */
     SITE_REFUSED(Code.FAILED_PRECONDITION, "lockstep: refused in the current state of the sites"),
+    /** The error's message also says what this member lacks. Clients try another member, which may have it. */
+    LESS_PROTECTED(Code.UNAVAILABLE, "lockstep: this member serves no keys while it is less protected than its source"),
     /** The error's message also says what the site is still missing. */
     SITE_NOT_READY(Code.UNAVAILABLE, "lockstep: the site that takes over is not ready"),
     /** The command does not fit this site's current role or history. The error's message adds the reason. */

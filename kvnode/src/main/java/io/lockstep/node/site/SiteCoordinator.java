@@ -1,6 +1,8 @@
 package io.lockstep.node.site;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.serve.members.LocalMember;
 import io.lockstep.node.site.follow.SourceFollower;
@@ -13,7 +15,9 @@ import io.lockstep.node.site.share.ShareLinkReporter;
 import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.share.Protection;
+import io.lockstep.proto.share.ProtectionGap;
 import io.lockstep.proto.site.LeadSiteRequest;
+import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.SiteStatusResponse;
 import io.lockstep.proto.site.SourceLink;
@@ -88,6 +92,19 @@ public class SiteCoordinator {
     /** Returns a line for the operator if this site is less protected than its source, or differs from a peer. */
     public Optional<String> exposure() {
         return parts.roleChanges().exposure().or(() -> shares.exposure(protection()));
+    }
+
+    /** Returns the error for reads of keys, if this member of a standby is less protected than its source. */
+    public Optional<KvException> keyRefusal(SiteRecord site) {
+        return site.getRole() == Role.FOLLOWS
+                ? ProtectionGap.of(site.getSource().getProtection(), protection())
+                        .map(SiteCoordinator::refusal)
+                : Optional.empty();
+    }
+
+    private static KvException refusal(ProtectionGap gap) {
+        return new KvException.Rejected(
+                KvError.LESS_PROTECTED, gap.describe("the source", "this member") + "; see kv site status here");
     }
 
     /** Returns how this member keeps strangers from its keys. */

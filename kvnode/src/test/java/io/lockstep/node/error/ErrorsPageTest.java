@@ -69,6 +69,11 @@ final class ErrorsPageTest {
                     KvError.ADDRESS_UNLISTED),
             row(
                     Retry.SAFE,
+                    "This member of a standby lacks the [protection of its source](../operate/sites.md#a-standby-is-as-protected-as-its-source)."
+                            + " Send the call to another node",
+                    KvError.LESS_PROTECTED),
+            row(
+                    Retry.SAFE,
                     "This node can't serve the call, because it is a learner, is not the leader, or has no private"
                             + " key to sign tokens with. Send the call to another node",
                     KvError.LEARNER_NOT_SUPPORTED,

@@ -15,7 +15,9 @@ import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.auth.PermissionMonitor;
 import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.serve.members.NodeStatus;
+import io.lockstep.node.site.SiteCoordinator;
 import io.lockstep.proto.site.SiteRecord;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -26,7 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *   <li>all streams, when the node closes;
  *   <li>streams that require a leader ({@code hasleader}), when this node has had none for a while;
  *   <li>streams and waiting calls whose caller has lost its permission ({@link PermissionMonitor});
- *   <li>streams that report keys, when this member's state is corrupt or another site has taken over.
+ *   <li>streams that report keys, when this member is corrupt or less protected than its source, or when another site has
+ *       taken over.
  * </ul>
  *
  * <p>Any thread may open and close streams; one thread ticks.
@@ -38,6 +41,7 @@ public final class OpenStreamTracker {
     private static final int REQUEST_BYTES_OF_ALL = MemoryPlan.ofThisProcess().reduced(32 << 20);
 
     private final NodeStatus status;
+    private final SiteCoordinator sites;
     private final PermissionMonitor permissionMonitor;
     private final long memberId;
     private final int maxStreams;
@@ -65,6 +69,7 @@ public final class OpenStreamTracker {
 
     OpenStreamTracker(NodeServices node, RpcLimits limits) {
         this.status = node.status();
+        this.sites = node.sites();
         this.permissionMonitor = node.permissionMonitor();
         this.admission = node.admission();
         this.memberId = node.memberId();
@@ -87,8 +92,8 @@ public final class OpenStreamTracker {
         streams.add(stream);
         if (closed) {
             stream.fail(new KvException.Failed(KvError.STOPPED));
-        } else if (stream.reportsKeys() && isCorrupt()) {
-            stream.fail(new KvException.Failed(KvError.CORRUPT));
+        } else if (stream.reportsKeys()) {
+            keyRefusal().ifPresent(stream::fail);
         }
         return () -> {
             streams.remove(stream);
@@ -139,9 +144,7 @@ public final class OpenStreamTracker {
                     .forEach(stream -> drop(stream, DropReason.NO_LEADER, new KvException.Failed(KvError.NO_LEADER)));
         }
 
-        if (isCorrupt()) {
-            endKeyStreams(new KvException.Failed(KvError.CORRUPT));
-        }
+        keyRefusal().ifPresent(this::endKeyStreams);
         onSite(status.site());
         permissionMonitor.onTick();
     }
@@ -172,9 +175,10 @@ public final class OpenStreamTracker {
                 .forEach(stream -> drop(stream, DropReason.UNTRUSTED_KEYS, reason));
     }
 
-    private boolean isCorrupt() {
-        return status.raisedAlarms().stream()
+    private Optional<KvException> keyRefusal() {
+        boolean isCorrupt = status.raisedAlarms().stream()
                 .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == memberId);
+        return isCorrupt ? Optional.of(new KvException.Failed(KvError.CORRUPT)) : sites.keyRefusal(status.site());
     }
 
     /** Ends the streams that would never finish, and those that are opened later. */

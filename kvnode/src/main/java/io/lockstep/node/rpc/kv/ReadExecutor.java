@@ -80,7 +80,7 @@ public final class ReadExecutor {
             if (!consistency.isLinearizable()) {
                 context.services().staleness().asked();
             }
-            return task(call, consistency, cost, body).unlessCorrupt().run();
+            return task(call, consistency, cost, body).ofKeys().run();
         });
     }
 
@@ -109,7 +109,7 @@ public final class ReadExecutor {
      */
     public <R> CompletableFuture<R> repeatAfter(CompletableFuture<?> wait, RpcCall call, Body<R> body) {
         return task(call, ReadConsistency.LINEARIZABLE, Cost.SCAN, body)
-                .unlessCorrupt()
+                .ofKeys()
                 .after(wait);
     }
 

@@ -4,12 +4,14 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmType;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.kv.ResponseBuilder.Result;
 import io.lockstep.node.rpc.metrics.CallPhaseTimer.Phase;
 import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +60,7 @@ final class ReadTask<R> {
     private final ReadSpec<R> read;
     private final ReadConsistency consistency;
     private final ResponseBuilder<R> responseBuilder;
-    private boolean refusedIfCorrupt;
+    private boolean readsKeys;
 
     /** Whether this member has caught up since the call came, so that a lack of permission is final. */
     private boolean caughtUp;
@@ -72,9 +74,9 @@ final class ReadTask<R> {
         this.responseBuilder = new ResponseBuilder<>(context, read, this::attempt);
     }
 
-    /** Makes the read fail with CORRUPT if this member's state is known to be corrupt. */
-    ReadTask<R> unlessCorrupt() {
-        refusedIfCorrupt = true;
+    /** Marks a read of keys, which fails if this member is corrupt, or less protected than its source. */
+    ReadTask<R> ofKeys() {
+        readsKeys = true;
         return this;
     }
 
@@ -121,9 +123,15 @@ final class ReadTask<R> {
             if (!consistency.allows(ageMillis)) {
                 return onBoundExceeded(ageMillis);
             }
+            boolean isEmpty = view.revision() <= TimelineLists.EMPTY;
             call.phases().enter(Phase.READING);
             context.authorization().checkRead(call, view);
             requireNotCorrupt(view);
+            if (!isEmpty && (readsKeys || call.rule() == AccessRule.KEYS)) {
+                services.sites().keyRefusal(view.site()).ifPresent(refusal -> {
+                    throw refusal;
+                });
+            }
             return respond(responseBuilder.build(view, proof, ageMillis));
         }
     }
@@ -136,18 +144,19 @@ final class ReadTask<R> {
         if (consistency.local()) {
             return CompletableFuture.failedFuture(tooStale(ageMillis, "and this read may not ask another member"));
         }
-        return new ReadTask<>(context, read.asLinearizable())
-                .unlessCorrupt()
-                .run()
-                .exceptionallyCompose(failure -> {
-                    Throwable cause = KvException.causeOf(failure);
-                    return CompletableFuture.failedFuture(
-                            cause instanceof KvException.Failed failed && UNREACHABLE_ERRORS.contains(failed.error())
-                                    ? tooStale(
-                                            services.staleness().newest().ageMillis(),
-                                            failed.error().text())
-                                    : failure);
-                });
+        return runLinearizable().exceptionallyCompose(failure -> {
+            Throwable cause = KvException.causeOf(failure);
+            return CompletableFuture.failedFuture(
+                    cause instanceof KvException.Failed failed && UNREACHABLE_ERRORS.contains(failed.error())
+                            ? tooStale(
+                                    services.staleness().newest().ageMillis(),
+                                    failed.error().text())
+                            : failure);
+        });
+    }
+
+    private CompletableFuture<R> runLinearizable() {
+        return new ReadTask<>(context, read.asLinearizable()).ofKeys().run();
     }
 
     private KvException tooStale(long ageMillis, String why) {
@@ -172,9 +181,7 @@ final class ReadTask<R> {
 
     private void requireNotCorrupt(ReadView view) {
         for (AlarmMember alarm : view.alarms()) {
-            if (refusedIfCorrupt
-                    && alarm.getAlarm() == AlarmType.CORRUPT
-                    && alarm.getMemberID() == services.memberId()) {
+            if (readsKeys && alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == services.memberId()) {
                 throw new KvException.Rejected(KvError.CORRUPT);
             }
         }

@@ -15,8 +15,8 @@ import java.util.Optional;
  * Keeps a standby from exposing keys that its source protects. Pure.
  *
  * <p>A standby stores its source's protection in its record. Every member can therefore compare itself with the source,
- * also after the source is lost. While the standby has a {@link ProtectionGap}, it does not begin to lead, and it accepts
- * no keys. A link that a release before 0.9.0 made is not <em>guarded</em>: it continues, and only reports the gap.
+ * also after the source is lost. While the standby has a {@link ProtectionGap}, it does not begin to lead, and it neither
+ * accepts nor serves keys. A link that a release before 0.9.0 made is not <em>guarded</em>: it still accepts them.
  *
  * <p>A standby that is to copy its source's users stores them before the changes that the source made later. Both go through its log, so every member
  * has them in that order, also after a crash. If the users can't be copied, neither are the keys. The exception is a
@@ -108,7 +108,7 @@ public final class StandbyAuthRules {
     }
 
     private static String line(SiteState here, ProtectionGap gap) {
-        String effect = isEmpty(here) ? "" : "anybody can read all keys here";
+        String effect = isEmpty(here) ? "" : "no keys are served here";
         if (here.record().getSource().getGuarded()) {
             effect = isEmpty(here) ? "no keys are copied" : effect + ", and no more are copied";
         }

@@ -52,7 +52,7 @@ class StandbyAuthRulesTest {
 
         assertThat(StandbyAuthRules.hold(standby)).isEmpty();
         assertThat(StandbyAuthRules.adoptUsers(standby, source(USERS), false)).isEmpty();
-        assertThat(StandbyAuthRules.exposure(standby).orElseThrow()).contains("anybody can read all keys here");
+        assertThat(StandbyAuthRules.exposure(standby).orElseThrow()).contains("no keys are served here");
         assertThatThrownBy(() -> StandbyAuthRules.requireFitToLead(standby)).hasMessageContaining("kv auth enable");
     }
 

@@ -36,7 +36,7 @@ final class SiteRoleEndpoints {
         }
         return record.getRole() == Role.FOLLOWS && (record.getCopyFirst() || isEmpty(services, record))
                 ? "this standby has no copy of its source yet"
-                : "";
+                : services.sites().keyRefusal(record).map(Throwable::getMessage).orElse("");
     }
 
     /**
