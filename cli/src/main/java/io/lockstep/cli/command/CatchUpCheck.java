@@ -31,12 +31,8 @@ public record CatchUpCheck(ConnectionOptions connection, Console console) {
                 && failed.made().unreachable().contains(failed.endpoint());
         for (Endpoint member : endpoints) {
             if (wasRefused && member.toString().equals(failed.endpoint()) && isCatchingUp(member)) {
-                throw failure(member);
+                throw new CommandFailed(member + ": " + EXPLANATION + "; wait, or add another member to --endpoints");
             }
         }
-    }
-
-    public static CommandFailed failure(Endpoint member) {
-        return new CommandFailed(member + ": " + EXPLANATION + "; wait, or add another member to --endpoints");
     }
 }

@@ -47,11 +47,14 @@ record RunningClusterDiagnosis(RecoverCommand command, KvClient client) {
                         + " give the addresses of the voters with --endpoints");
             }
             command.localSite().ifPresent(this::refuseIfCut);
-            client.endpoints().stream().filter(this::isCatchingUp).findFirst().ifPresent(member -> {
-                throw CatchUpCheck.failure(member);
-            });
-            throw new CommandFailed((client.endpoints().stream()
-                                    .anyMatch(each -> header(each).isPresent())
+            // A new member waits for its data for as long as the majority is lost, so the other advice is needed too.
+            String catchingUp = client.endpoints().stream()
+                    .filter(this::isCatchingUp)
+                    .map(member -> member + ": " + CatchUpCheck.EXPLANATION + "; wait if the others run. For now, ")
+                    .findFirst()
+                    .orElse("");
+            throw new CommandFailed(catchingUp
+                    + (client.endpoints().stream().anyMatch(each -> header(each).isPresent())
                             ? "no majority of the members answers (" + failed.reason() + "). If"
                             : "no member answers at these endpoints (" + failed.reason()
                                     + "): try those of the other members, or a longer --command-timeout."

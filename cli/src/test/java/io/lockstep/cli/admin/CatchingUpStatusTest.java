@@ -56,7 +56,7 @@ class CatchingUpStatusTest {
                                 .err())
                         .contains("the member is catching up");
                 assertThat(kv.run("recover", "--command-timeout=30s", endpoint).err())
-                        .contains("the member is catching up");
+                        .contains("the member is catching up", "If a majority is down");
                 assertThat(kv.run("put", "key", "value", "--command-timeout=30s", endpoint + "," + cluster.endpoint(0))
                                 .out())
                         .isEqualTo("OK\n");

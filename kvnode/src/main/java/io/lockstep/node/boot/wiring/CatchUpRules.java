@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides how long a starting member that lags may keep its clients away. It may while it has a leader and makes
- * progress. Otherwise it must serve, because stale reads need neither.
+ * progress. Otherwise it must serve, because stale reads need neither. A new member has nothing to serve, so its
+ * timeouts begin only when its first snapshot is installed.
  *
  * <p>Progress is a smaller lag than ever, or more bytes of a snapshot. A download may restart, as after an election, but one
  * that fails again and again is no progress. This class has no clock or I/O.
@@ -17,9 +18,6 @@ final class CatchUpRules {
 
     /** How long a leader may take to prepare a snapshot, or to send one chunk of it. */
     private static final long SNAPSHOT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    /** An empty member has nothing to serve. A new leader first sends it entries that it can't use, perhaps over a thin link. */
-    private static final long EMPTY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /** A snapshot is verified and installed without visible progress, at 20 MB/s or more. */
     private static final long INSTALL_NANOS_PER_BYTE = 50;
@@ -58,24 +56,16 @@ final class CatchUpRules {
 
     /** @param extensionNanos how much longer each timeout is, for lack of CPU time */
     boolean keepsWaiting(Sample sample, long nowNanos, long extensionNanos) {
-        if (sample.contact == Contact.LEADER) {
+        if (sample.contact == Contact.LEADER || sample.isEmpty) {
             leaderNanos = nowNanos;
         }
-        if (recordProgress(sample)) {
+        if (recordProgress(sample) || sample.isEmpty) {
             progressNanos = nowNanos;
         }
-        long forData = snapshotBytes > 0 ? SNAPSHOT_NANOS : LOG_NANOS;
-        long forProgress = (sample.isEmpty ? EMPTY_NANOS : forData) + snapshotBytes * INSTALL_NANOS_PER_BYTE;
-        return nowNanos - leaderNanos <= leaderTimeoutNanos(sample) + extensionNanos
+        long forLeader = sample.contact == Contact.NOBODY ? connectNanos : electNanos;
+        long forProgress = snapshotBytes > 0 ? SNAPSHOT_NANOS + snapshotBytes * INSTALL_NANOS_PER_BYTE : LOG_NANOS;
+        return nowNanos - leaderNanos <= forLeader + extensionNanos
                 && nowNanos - progressNanos <= Math.max(forProgress, electNanos) + extensionNanos;
-    }
-
-    /** A new member hears nothing from the leader until its snapshot is prepared. */
-    private long leaderTimeoutNanos(Sample sample) {
-        if (sample.isEmpty) {
-            return Math.max(SNAPSHOT_NANOS, electNanos);
-        }
-        return sample.contact == Contact.NOBODY ? connectNanos : electNanos;
     }
 
     private boolean recordProgress(Sample sample) {

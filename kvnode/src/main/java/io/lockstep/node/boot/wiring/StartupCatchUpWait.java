@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps clients away from a new or restarted member until it has caught up. Otherwise they would move from members that
- * answer at once to one that makes them wait. The client port stays closed at first. After that, a voter's port answers
- * only probes, for as long as {@link CatchUpRules} allows. A learner's serves as usual, since tools ask for its status.
+ * answer at once to one that makes them wait. The client port stays closed at first. After that, it answers only
+ * probes, for as long as {@link CatchUpRules} allows. A restarted learner with data serves as usual instead, since its
+ * clients ask for stale reads.
  *
  * @param forPeers how long the member tries to reach a peer, in addition to the round trips that this takes
  * @param forPort how long the client port may stay closed
@@ -23,11 +24,12 @@ public record StartupCatchUpWait(Duration forPeers, Duration forPort) {
 
     /** Returns when the client port may open. The result completes when it may take calls. */
     CompletableFuture<Void> await(StartupContext context, StorageStage storage, ReplicationStage replication) {
-        boolean isLearner = replication.groupHandle.isLearner();
+        boolean isEmpty = storage.state.appliedIndex() == 0;
+        boolean isLearnerWithData = replication.groupHandle.isLearner() && !isEmpty;
         // Founders bootstrap together, so one that knows no term has missed nothing.
         boolean bootstraps = storage.identity.address().incarnation() == 0 && replication.group.durableTerm() == 0;
         if (equals(NONE)
-                || (storage.state.appliedIndex() == 0 && (bootstraps || isLearner))
+                || (isEmpty && bootstraps)
                 || storage.identity.firstMembers().size() == 1) {
             return CompletableFuture.completedFuture(null);
         }
@@ -40,6 +42,6 @@ public record StartupCatchUpWait(Duration forPeers, Duration forPort) {
         ended.copy()
                 .completeOnTimeout(null, forPort.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
-        return isLearner ? CompletableFuture.completedFuture(null) : ended;
+        return isLearnerWithData ? CompletableFuture.completedFuture(null) : ended;
     }
 }

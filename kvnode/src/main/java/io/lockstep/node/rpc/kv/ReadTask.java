@@ -40,6 +40,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>A read with both a minimum revision and a bound must meet both. Any read fails if its deadline passes (TIMEOUT), if
  * its caller lacks the permission, or if the node is overloaded or stopping.
  *
+ * <p>A member that has received no data yet would report every key as missing, so its reads of keys become linearizable.
+ *
  * <p>With several sites, a linearizable read needs more. A standby also waits for the newest revision of the site that
  * it follows (or fails with SOURCE_UNREACHABLE). A leading site fails the read if another has taken over
  * (SITE_SUPERSEDED), or if its site lease has run out (SITE_UNCONFIRMED).
@@ -124,6 +126,9 @@ final class ReadTask<R> {
                 return onBoundExceeded(ageMillis);
             }
             boolean isEmpty = view.revision() <= TimelineLists.EMPTY;
+            if (readsKeys && isEmpty && view.appliedIndex() == 0 && !consistency.isLinearizable()) {
+                return runLinearizable();
+            }
             call.phases().enter(Phase.READING);
             context.authorization().checkRead(call, view);
             requireNotCorrupt(view);

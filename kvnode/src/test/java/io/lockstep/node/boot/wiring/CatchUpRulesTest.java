@@ -27,7 +27,6 @@ class CatchUpRulesTest {
     void leader_isAwaitedForAnElection_onlyIfAPeerAnswers() {
         assertThat(end(s -> new Sample(Contact.NOBODY, UNKNOWN_LAG, 0, false))).isEqualTo(2);
         assertThat(end(s -> new Sample(Contact.PEER, UNKNOWN_LAG, 0, false))).isEqualTo(6);
-        assertThat(end(s -> new Sample(Contact.PEER, UNKNOWN_LAG, 0, true))).isEqualTo(31);
         assertThat(end(s -> new Sample(s <= 100 ? Contact.LEADER : Contact.PEER, HOUR - s, 0, false)))
                 .isEqualTo(106);
     }
@@ -46,13 +45,21 @@ class CatchUpRulesTest {
     }
 
     @Test
-    void emptyMember_thatHearsALeader_waitsForMinutes() {
-        assertThat(end(s -> new Sample(Contact.LEADER, 100, 0, true))).isEqualTo(301);
+    void emptyMember_withoutLeaderOrProgress_neverStopsWaiting() {
+        for (Contact contact : Contact.values()) {
+            assertThat(end(s -> new Sample(contact, 100, 0, true))).isEqualTo(HOUR);
+        }
+    }
+
+    @Test
+    void emptyMember_thatGetsItsData_hasTheWholeTimeoutsFromThenOn() {
+        assertThat(end(s -> new Sample(Contact.PEER, 100, 0, s <= 1_000))).isEqualTo(1_006);
+        assertThat(end(s -> new Sample(Contact.LEADER, 100, 0, s <= 1_000))).isEqualTo(1_011);
     }
 
     @Test
     void snapshot_thatRestarts_isAwaitedAgain() {
-        assertThat(end(s -> new Sample(Contact.LEADER, 100 + s, s % 2_000, true)))
+        assertThat(end(s -> new Sample(Contact.LEADER, 100 + s, s % 2_000, false)))
                 .isEqualTo(HOUR);
     }
 
