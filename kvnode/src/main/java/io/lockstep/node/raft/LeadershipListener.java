@@ -14,7 +14,7 @@ public interface LeadershipListener {
     /**
      * This leader has committed a change of the Raft configuration. The state machine never applies such an entry, so
      * reads that wait for its index would hang. A command must therefore follow, as after {@link #onLeaderStart}.
-     * Called on any thread.
+     * Also called when the addition of a voter has begun, which needs an entry too. Called on any thread.
      */
     default void onMembersChanged() {}
 

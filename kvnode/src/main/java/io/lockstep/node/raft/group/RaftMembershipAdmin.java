@@ -56,6 +56,11 @@ public final class RaftMembershipAdmin {
         context.background().execute(() -> {
             try {
                 node.configuration().change(change, member, status -> end(result, change, member, status));
+                if (change == MemberChange.ADD_VOTER) {
+                    // JRaft may miss the new voter's first response, and then waits for its response to the next entry
+                    // (JRaft #1282). This appends an empty one, because an idle cluster has no other.
+                    context.view().configurationChanged();
+                }
             } catch (IllegalArgumentException | IllegalStateException e) {
                 // JRaft throws if the change has already been made, or if another change is in progress.
                 result.completeExceptionally(new KvException.Failed(KvError.TOO_MANY_REQUESTS));

@@ -10,12 +10,11 @@ import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.proto.log.MemberRecord;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 /**
@@ -27,8 +26,8 @@ public class MembershipChanges {
     private static final ByteString YES = ByteString.copyFrom(new byte[] {1});
     private static final ByteString NO = ByteString.copyFrom(new byte[] {0});
 
-    private static final int MAX_WAITING = 64;
-    private static final long RESPONSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final String UNFINISHED =
+            "the change is committed, but not complete: wait until the metric lockstep_members_changing is 0";
 
     /** @param hasPeerCertificate whether this node has a certificate for the peer port */
     public record Setup(int maxLearners, boolean hasPeerCertificate) {}
@@ -40,8 +39,11 @@ public class MembershipChanges {
     private final Supplier<MemberHeaps> heaps;
     private final MemberListRelay relay;
     private final SecureRandom random = new SecureRandom();
-    /** Calls that wait for a member change. Guarded by itself: callers add them, and the clock thread removes them. */
-    private final List<Wait> waiting = new ArrayList<>();
+    /**
+     * Calls that wait for a member change. Callers add them, and the clock thread removes them. There are at most two for
+     * each member, because a member is promoted and removed only once.
+     */
+    private final Queue<Wait> waiting = new ConcurrentLinkedQueue<>();
 
     public MembershipChanges(LocalMember member, Setup setup, Supplier<MemberHeaps> heaps, MemberListRelay relay) {
         this.member = member;
@@ -113,37 +115,25 @@ public class MembershipChanges {
     }
 
     /**
-     * Completes once Raft's configuration reflects the change of this member. If that takes too long, it still succeeds
-     * shortly before the deadline, because the change is already committed.
+     * Completes once Raft's configuration reflects the committed change of this member. Fails with TIMEOUT at the
+     * deadline, although the leader still continues the change.
      */
     public CompletableFuture<Void> settled(long memberId, long deadlineNanos) {
-        Wait wait = new Wait(memberId, deadlineNanos - RESPONSE_NANOS, new CompletableFuture<>());
-        synchronized (waiting) {
-            if (waiting.size() >= MAX_WAITING) {
-                return CompletableFuture.completedFuture(null);
-            }
-            waiting.add(wait);
-        }
+        Wait wait = new Wait(memberId, deadlineNanos, new CompletableFuture<>());
+        waiting.add(wait);
         return wait.done();
     }
 
     /** Ends each wait whose membership change is complete or overdue. The clock thread calls this on every tick. */
     public void onTick(long nowNanos) {
-        List<Wait> over = new ArrayList<>();
-        synchronized (waiting) {
-            if (waiting.isEmpty()) {
-                return;
-            }
-            List<MemberRecord> list = member.members();
-            for (Iterator<Wait> each = waiting.iterator(); each.hasNext(); ) {
-                Wait wait = each.next();
-                if (isSettled(list, wait.memberId()) || nowNanos - wait.deadlineNanos() >= 0) {
-                    over.add(wait);
-                    each.remove();
-                }
+        for (Wait wait : waiting) {
+            if (isSettled(member.members(), wait.memberId())) {
+                wait.done().complete(null);
+            } else if (nowNanos - wait.deadlineNanos() >= 0) {
+                wait.done().completeExceptionally(new KvException.Unknown(KvError.TIMEOUT, UNFINISHED));
             }
         }
-        over.forEach(wait -> wait.done().complete(null));
+        waiting.removeIf(wait -> wait.done().isDone());
     }
 
     private static boolean isSettled(List<MemberRecord> list, long memberId) {
