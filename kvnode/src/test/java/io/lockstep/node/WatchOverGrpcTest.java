@@ -10,8 +10,10 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
@@ -288,6 +290,49 @@ class WatchOverGrpcTest {
 
         await().until(() -> watch.status != null);
         assertThat(watch.status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    }
+
+    /** etcd #20262: a client resumes after the last revision that it was told. */
+    @Test
+    @Tag("full")
+    void nodeClosing_sendsProgressToThoseWhoAsked_soThatTheyResumeAfterACompaction() {
+        node.close();
+        NodeConfig config = NodeConfig.embedded(directory.resolve("restarted"))
+                .clientUrls("http://127.0.0.1:0")
+                .build();
+        node = KvNode.start(config);
+        awaitLeader();
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        node.clientAddresses().get(0))
+                .usePlaintext()
+                .build();
+        Watch watch = new Watch(channel);
+        try {
+            watch.request(100);
+            watch.create(key("quiet").setWatchId(1).setProgressNotify(true));
+            watch.create(key("quiet").setWatchId(2));
+            watch.create(key("quiet").setWatchId(3).setProgressNotify(true).setStartRevision(100));
+            await().until(() -> watch.responses.size() == 3);
+            List.of("1", "2", "3").forEach(value -> put("busy", value));
+            kv().compact(CompactionRequest.newBuilder().setRevision(4).build());
+
+            node.close();
+
+            await().until(() -> watch.status != null);
+        } finally {
+            channel.shutdownNow();
+        }
+        assertThat(watch.responses).hasSize(4);
+        WatchResponse last = watch.responses.getLast();
+        assertThat(last.getWatchId()).isOne();
+        assertThat(last.getHeader().getRevision()).isEqualTo(4);
+
+        node = KvNode.start(config);
+        Watch resumed = new Watch(node.channel());
+        resumed.request(100);
+        resumed.create(key("quiet").setStartRevision(last.getHeader().getRevision() + 1));
+        NamedNodes.served(() -> kv().put(putRequest("quiet")));
+        await().until(() -> !resumed.events().isEmpty());
     }
 
     private KVGrpc.KVBlockingStub kv() {

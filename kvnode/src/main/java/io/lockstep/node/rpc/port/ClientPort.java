@@ -24,6 +24,7 @@ import io.lockstep.node.rpc.limit.ReadPool;
 import io.lockstep.node.rpc.node.NodeServices;
 import io.lockstep.node.rpc.port.ClientPortConfig.Address;
 import io.lockstep.node.serve.members.NodeStatus;
+import io.lockstep.node.serve.watch.WatchHub;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
@@ -57,6 +58,7 @@ public final class ClientPort implements AutoCloseable {
 
     private final ClientPortConfig config;
     private final NodeStatus status;
+    private final WatchHub watches;
     private final ReadPool readPool;
     private final HttpEntrance http;
     private final HealthService health;
@@ -78,6 +80,7 @@ public final class ClientPort implements AutoCloseable {
         this.config = config;
         this.loops = loops;
         status = node.status();
+        watches = node.watches();
         securityLog = node.securityLog();
         admission = node.admission();
         RpcLimits limits = config.limits();
@@ -260,15 +263,23 @@ public final class ClientPort implements AutoCloseable {
         securityLog.close();
     }
 
-    /** Stops accepting calls, ends endless streams such as watches, and gives all other calls 2 s to finish. Blocks. */
-    @Override
-    public void close() {
+    /**
+     * Stops accepting calls, and ends endless streams such as watches. All other calls continue. Blocks briefly, and any
+     * thread may repeat it.
+     */
+    public void beginClosing() {
         health.close();
         http.beginClosing();
+        watches.sendLastProgress();
         openStreams.beginClosing();
         inProcess.shutdown();
-
         servers.forEach(Server::shutdown);
+    }
+
+    /** Does what {@link #beginClosing} does, and gives the remaining calls 2 s to finish. Blocks. */
+    @Override
+    public void close() {
+        beginClosing();
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MILLIS);
         try {
             inProcess.awaitTermination(deadlineNanos);

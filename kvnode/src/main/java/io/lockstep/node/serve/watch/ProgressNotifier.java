@@ -7,9 +7,10 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Sends progress notifications: on request, {@linkplain PromptProgress promptly} after a request, and periodically to
- * idle watchers. A notification promises that its watchers have all events up to its revision. It never overtakes an
- * event, because one thread sends both, and only synced watchers are notified. Only the watch thread calls this class.
+ * Sends progress notifications: on request, {@linkplain PromptProgress promptly} after a request, periodically to idle
+ * watchers, and before a planned stop. A notification promises that its watchers have all events up to its revision. It
+ * never overtakes an event, because one thread sends both, and only synced watchers are notified. Only the watch thread
+ * calls this class.
  */
 final class ProgressNotifier {
     private static final int CHECKS_PER_INTERVAL = 50;
@@ -100,10 +101,19 @@ final class ProgressNotifier {
             if (watcher.progressDueNanos == 0) {
                 watcher.progressDueNanos = nextDue(nowNanos);
             } else if (nowNanos - watcher.progressDueNanos >= 0 && mayNotify(watcher) && watcher.stream.isReady()) {
-                watcher.stream.send(WatchResponse.newBuilder().setWatchId(watcher.id), syncedTo.getAsLong());
+                notifyWatcher(watcher);
                 watcher.progressDueNanos = nextDue(nowNanos);
             }
         }
+    }
+
+    /** Notifies all synced watchers that asked for periodic notifications, even those whose client reads slowly. */
+    void notifySynced() {
+        periodic.stream().filter(this::mayNotify).forEach(this::notifyWatcher);
+    }
+
+    private void notifyWatcher(Watcher watcher) {
+        watcher.stream.send(WatchResponse.newBuilder().setWatchId(watcher.id), syncedTo.getAsLong());
     }
 
     private long nextDue(long nowNanos) {

@@ -201,6 +201,11 @@ final class WatchCore {
         progress.request(stream, nowNanos);
     }
 
+    /** See {@link ProgressNotifier#notifySynced}. */
+    void notifyProgress() {
+        progress.notifySynced();
+    }
+
     /** See {@link PromptProgress#run}. */
     long notifyPromptly(long nowNanos) {
         return progress.notifyPromptly(nowNanos);

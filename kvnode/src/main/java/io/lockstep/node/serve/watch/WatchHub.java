@@ -267,6 +267,16 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
+    /**
+     * Sends a progress notification to the watchers that asked for those, before their streams end. A quiet watcher then
+     * resumes at the current revision, instead of one that may be compacted. Blocks until they are sent, for 1 s at most.
+     */
+    public void sendLastProgress() {
+        submit(WatchCore::notifyProgress)
+                .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                .join();
+    }
+
     void forget(WatchStream stream) {
         streams.remove(stream);
     }
