@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,7 +143,7 @@ public final class NodeProcess implements Callable<Integer> {
     @Override
     public Integer call() {
         CountDownLatch end = new CountDownLatch(1);
-        AtomicInteger exitCode = new AtomicInteger();
+        AtomicReference<String> reason = new AtomicReference<>("");
         Node node;
         try {
             NodeConfig config = config();
@@ -155,7 +155,7 @@ public final class NodeProcess implements Callable<Integer> {
             logMemoryPlan(config);
             FatalErrorListener fatal = (what, cause) -> {
                 logger().error("the node can't continue and stops: {}", what, cause);
-                exitCode.set(EXIT_FATAL);
+                reason.set(what);
                 end.countDown();
             };
             node = start(config, fatal);
@@ -174,10 +174,15 @@ public final class NodeProcess implements Callable<Integer> {
         onStarted.run();
         NativeHeapTrimmer.trimPeriodically();
         awaitQuietly(end);
-        // This is reached only after a fatal error. The node is not closed, because that may hang on the broken part.
-        // The data is safe in the Raft log.
+        // A removed member stops as after SIGTERM. After any other fatal error, the node is not closed, because that
+        // may
+        // hang on the broken part. The data is safe in the Raft log.
+        if (node.isRemoved()) {
+            node.close();
+            logger().error("the node has stopped: {}", reason.get()); // Operators look at the last line.
+        }
         LogConfigurator.flush();
-        return exitCode.get();
+        return end.getCount() == 0 ? EXIT_FATAL : 0;
     }
 
     private static void stop(Node node) {

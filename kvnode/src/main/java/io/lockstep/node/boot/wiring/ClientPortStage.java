@@ -54,6 +54,7 @@ final class ClientPortStage {
                 ComponentConfigs.clientPort(config),
                 replication.clientLoops,
                 services(context, storage, replication, background, spooler)));
+        replication.group.removal().thenRunAsync(port::beginClosing);
         parts.opened(replication.shareWaiters); // closes before the port, which would wait for the waiting calls
         MemberAttributesPublisher publisher = parts.opened(MemberAttributesPublisher.start(
                 config,

@@ -232,6 +232,11 @@ public final class Node implements AutoCloseable {
         return !running.clients().caughtUp.isDone();
     }
 
+    /** Whether this member has learned of its removal from the cluster. */
+    public boolean isRemoved() {
+        return running.replication().group.removal().isDone();
+    }
+
     /** Says which members a new cluster still waits for, and what to do; empty if it waits for none. */
     public String bootstrapWait() {
         return running.replication().group.bootstrapWait();

@@ -90,6 +90,7 @@ public final class RaftGroup implements AutoCloseable {
     private final GroupContext context;
     private final DiskRollbackDetector rollbackDetector;
     private final SplitBrainGuard splitBrainGuard;
+    private final CompletableFuture<Void> removal = new CompletableFuture<>();
 
     /**
      * Opens the peer port and starts this member of the Raft group.
@@ -198,7 +199,16 @@ public final class RaftGroup implements AutoCloseable {
                 new StartupLogReplay(context)::syncSoon);
     }
 
+    /**
+     * Completes when this member learns that it is being removed. The apply thread completes it on seeing that in the
+     * member list. A member that has missed the entry learns it later from a peer. Callbacks must not block.
+     */
+    public CompletableFuture<Void> removal() {
+        return removal;
+    }
+
     private void onRemoved() {
+        removal.complete(null);
         if (life.node() == null) {
             life.onFatal(
                     config.removalMessage(), null); // the directory counts as empty, and may join as another member

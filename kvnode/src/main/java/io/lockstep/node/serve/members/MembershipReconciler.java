@@ -30,7 +30,7 @@ public final class MembershipReconciler implements AutoCloseable {
 
     /** The interval between plans while no member is joining or leaving, and the last plan found nothing to do. */
     private static final long CALM_CHECK_MILLIS = 250;
-    /** The pause after a failed change of Raft's configuration. */
+    /** The pause after a failed change of Raft's configuration, and before the removal of a running voter. */
     private static final long PAUSE_MILLIS = 500;
     /**
      * How long to wait for a change of Raft's configuration before planning the next one. Planning early is safe,
@@ -46,8 +46,11 @@ public final class MembershipReconciler implements AutoCloseable {
     private final RaftGroup group;
     private final Function<MemberRecord, PeerAddress> addresses;
     private final ScheduledExecutorService thread;
-    /** When each new member was last offered a snapshot. Only this class's thread uses this field and the next one. */
+    /** When each new member was last offered a snapshot. Only this class's thread uses this field and the next two. */
     private final Map<Long, Long> offeredNanos = new HashMap<>();
+
+    /** The last leaving voter that was given time to finish its calls. */
+    private long drainedId;
 
     private CompletableFuture<?> underway = CompletableFuture.completedFuture(null);
 
@@ -98,12 +101,24 @@ public final class MembershipReconciler implements AutoCloseable {
             offerAgain(list, raft.get());
             return;
         }
+        // A leaving voter is closing its client port, and can answer its last calls only while it still gets the log.
+        if (step instanceof MembershipStep.Change(MemberChange change, PeerAddress _, long id)
+                && change == MemberChange.REMOVE_VOTER
+                && id != drainedId
+                && peers.reaches().test(id)) {
+            drainedId = id;
+            underway = pause();
+            return;
+        }
         LOG.info("members: {}", step);
         underway = make(step).orTimeout(STEP_SECONDS, TimeUnit.SECONDS).exceptionallyCompose(failure -> {
             LOG.info("members: {} failed, will try again: {}", step, String.valueOf(failure.getMessage()));
-            return CompletableFuture.supplyAsync(
-                    () -> null, CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+            return pause();
         });
+    }
+
+    private static <T> CompletableFuture<T> pause() {
+        return new CompletableFuture<T>().completeOnTimeout(null, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private CompletableFuture<?> make(MembershipStep step) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the write path and the reads with the Raft group, which starts after them. */
@@ -83,14 +84,21 @@ public final class RaftGroupHandle implements ReplicatedLog, CommitIndexQuery.Gr
             return;
         }
         listed = view.members();
-        learner = view.members().stream().anyMatch(member -> member.getMemberId() == memberId && member.getLearner());
+        learner = isSelf(view, MemberRecord::getLearner);
         synchronized (this) {
             members = toGroup.apply(view);
             RaftGroup now = group;
             if (now != null) {
                 now.members(members);
+                if (isSelf(view, member -> member.getStage() == MemberRecord.Stage.LEAVING)) {
+                    now.removal().complete(null);
+                }
             }
         }
+    }
+
+    private boolean isSelf(ReadView view, Predicate<MemberRecord> condition) {
+        return view.members().stream().anyMatch(member -> member.getMemberId() == memberId && condition.test(member));
     }
 
     @Override
