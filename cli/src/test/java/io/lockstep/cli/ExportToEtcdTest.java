@@ -296,7 +296,7 @@ final class ExportToEtcdTest {
 
     private static List<String> aroundAJump(StoreObserver store) {
         long now = store.revision();
-        assertThat(now).isGreaterThan(1_000_000_000L);
+        assertThat(now).isBetween(1_000_000_000L, 99_999_999_999_999L);
         new RandomHistory(store, 1).write(0);
         List<String> lines = store.reads(2, now - 1, now, now + 1);
         lines.addAll(store.events(2, now + 1));
@@ -350,7 +350,7 @@ final class ExportToEtcdTest {
         export(member, "--archive", archive, "--at", "latest");
         try (RealEtcd etcd = RealEtcd.restore(Files.move(exported(), member.file("/etcd.db")), Series.V3_7);
                 StoreObserver store = new StoreObserver(etcd.endpoint())) {
-            assertThat(store.revision()).isGreaterThan(1_000_000_000L);
+            assertThat(store.revision()).isBetween(1_000_000_000L, 99_999_999_999_999L);
             assertThat(store.reads(0)).containsAll(keys.subList(1, keys.size())).hasSameSizeAs(keys);
             assertThat(store.events(2, 3)).containsExactly("compacted at " + store.revision());
         }

@@ -187,7 +187,7 @@ final class RecoverTest {
         assertThat(former.done("get", "", "--prefix", "--keys-only").lines().filter(line -> !line.isEmpty()))
                 .containsExactly("before", "paid/1", "paid/2", "paid/3");
         assertThat(header(former, "cluster_id")).isNotEqualTo(oldId);
-        assertThat(Long.parseLong(header(former, "revision"))).isGreaterThan(seen + 1_000_000_000);
+        assertThat(Long.parseLong(header(former, "revision"))).isBetween(seen + 1_000_000_000, 99_999_999_999_999L);
         assertThat(done(former.kv("recover"))).contains("nothing to recover");
     }
 

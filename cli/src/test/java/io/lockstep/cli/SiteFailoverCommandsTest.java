@@ -354,7 +354,7 @@ final class SiteFailoverCommandsTest {
 
         c.done("site", "promote");
 
-        assertThat(put(c, "only-c")).isGreaterThan(first).isLessThan(1L << 53);
+        assertThat(put(c, "only-c")).isGreaterThan(first).isLessThan(100_000_000_000_000L);
         b.start();
         String status = awaitText(b, "lists the changes", "site", "status");
         assertThat(obey(b, status, "site lost")).contains("\"key\":\"only-b\"");

@@ -179,7 +179,7 @@ class LostMajorityTest {
         nodes.start(nodes.settings("c", "a", "b", "c").recovery(FORCE));
         long first = nodes.put("c", "first").getRevision();
 
-        assertThat(first).isGreaterThan(seen + 1_000_000_000);
+        assertThat(first).isBetween(seen + 1_000_000_000, 99_999_999_999_999L);
         RangeRequest old = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("lost"))
                 .setRevision(seen)

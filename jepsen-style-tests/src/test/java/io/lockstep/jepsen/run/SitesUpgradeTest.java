@@ -40,6 +40,7 @@ final class SitesUpgradeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int MEMBERS = 3;
     private static final int WRITES_A_STEP = 10;
+    private static final long SIXTEEN_DIGITS = 1_000_000_000_000_000L;
 
     @TempDir
     Path temp;
@@ -164,6 +165,64 @@ final class SitesUpgradeTest {
                 .hasMessageContaining("another site has taken over");
         assertThat(a.acknowledged).hasSize(before);
         b.awaitWrites(WRITES_A_STEP);
+    }
+
+    @Test
+    void siteThatTheReleaseHasRestored_upgradedWithItsStandby_keepsItsKeysAndItsRevisionsRise() throws Exception {
+        startSource(MEMBERS);
+        a.restore(released, a.backUp(temp.resolve("first.db")));
+        a.runRelease(released);
+        b.runRelease(released);
+        follow();
+        b.runToday();
+        for (int member = 0; member < MEMBERS; member++) {
+            a.runToday(member);
+            assertFollows(b, a);
+        }
+        a.finishUpgrade();
+        b.finishUpgrade();
+        assertFollows(b, a);
+        a.stopWriter();
+        b.stopWriter();
+        Map<String, String> keys = keys(a);
+        Path backup = a.backUp(temp.resolve("second.db"));
+        long upgraded = put(a);
+        assertThat(upgraded).isGreaterThan(SIXTEEN_DIGITS);
+        b.awaitReads();
+
+        a.stop();
+        b.sites().promote(false).join();
+        long promoted = put(b);
+        assertThat(promoted).isGreaterThan(upgraded);
+        assertThat(keys(b)).isEqualTo(keys);
+
+        b.stop();
+        a.restore(getClass().getClassLoader(), backup);
+        a.runToday();
+        assertThat(put(a)).isGreaterThan(promoted);
+        assertThat(keys(a)).isEqualTo(keys).containsKeys(acknowledgedBy(a, b).toArray(String[]::new));
+    }
+
+    @Test
+    void directory_restoredAndNeverStarted_jumpsByTheRuleOfTheReleaseThatRestoredIt() throws Exception {
+        startSource(1);
+        Path backup = a.backUp(temp.resolve("backup.db"));
+
+        a.restore(released, backup);
+        long before = System.currentTimeMillis() * 1_000;
+        a.runToday();
+        long tenEpochs = 10_000_000_000L;
+        assertThat(put(a) - 1 - tenEpochs).isBetween(before, System.currentTimeMillis() * 1_000);
+
+        a.restore(getClass().getClassLoader(), backup);
+        assertThatThrownBy(() -> a.runRelease(released, 0)).hasMessageContaining(Release.REFUSAL);
+        a.runToday();
+        assertThat(put(a)).isBetween(1_000_000_000_000L, 99_999_999_999_999L);
+    }
+
+    private static long put(UpgradedSite site) {
+        site.awaitReads();
+        return site.client.keys().put("last", "v").revision();
     }
 
     /** The latest release raises data of the first one only to its own floor, which is below today's. */

@@ -14,6 +14,8 @@ import io.lockstep.node.KvNode;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeConfig;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,6 +119,24 @@ final class UpgradedSite implements AutoCloseable {
     void stop(int member) throws Exception {
         nodes[member].close();
         nodes[member] = STOPPED;
+    }
+
+    /** Saves a backup into this file, and returns the file. */
+    Path backUp(Path file) throws IOException {
+        try (OutputStream out = Files.newOutputStream(file)) {
+            client.maintenance().snapshot(client.endpoints().getFirst(), out, _ -> {});
+        }
+        return file;
+    }
+
+    /** Stops all members, and replaces their data with the backup. */
+    void restore(ClassLoader classes, Path backup) throws Exception {
+        stop();
+        for (int member = 0; member < nodes.length; member++) {
+            Files.move(
+                    directory(member), Files.createTempDirectory(folder, "lost").resolve("data"));
+            BackupRestore.run(classes, backup, directory(member), name + member, peers);
+        }
     }
 
     Path directory(int member) {

@@ -177,7 +177,7 @@ class SitesTest {
         assertThat(leads.getSourceRevision()).isPositive();
         assertThat(Calls.put(b.channel(0), "new", "1"))
                 .isGreaterThan(shared + 1_000_000_000)
-                .isLessThan(1L << 53);
+                .isLessThan(100_000_000_000_000L);
         assertThat(writers.acknowledged().keySet()).anyMatch(revision -> revision <= shared);
 
         a.restart(0);

@@ -18,7 +18,7 @@ record LastSeenClusterRevision(long clusterId, long revision) {
     private static final long SKIPPED = 1_000_000;
 
     /** A forced cluster keeps its id, and skips at least this many revisions. */
-    private static final long SKIPPED_BY_FORCE = 1_000_000_000;
+    private static final long SKIPPED_BY_FORCE = 10_000_000;
 
     static LastSeenClusterRevision of(ResponseHeader header) {
         return new LastSeenClusterRevision(header.getClusterId(), header.getRevision());

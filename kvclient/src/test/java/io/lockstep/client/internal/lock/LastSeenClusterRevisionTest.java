@@ -10,6 +10,7 @@ final class LastSeenClusterRevisionTest {
     @CsvSource({
         "the same cluster,           1, 9000000,          false, true",
         "a forced cluster,           1, 1800000000000000, false, false",
+        "the shortest such jump,     1, 10000100,         false, false",
         "a planned switch,           2, 105,              true,  true",
         "a restore,                  2, 105,              false, false",
         "a restore of a site,        2, 90,               true,  false",

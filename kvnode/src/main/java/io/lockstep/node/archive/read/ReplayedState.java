@@ -15,7 +15,7 @@ import io.lockstep.node.datadir.directory.OfflineMemberState;
 import io.lockstep.node.state.apply.ApplyException;
 import io.lockstep.node.state.apply.LogEntryDecoder;
 import io.lockstep.node.state.apply.ReplicatedState;
-import io.lockstep.node.state.apply.SiteRestoreRules;
+import io.lockstep.node.state.apply.RevisionJump;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.archive.ArchivedEntry;
 import io.lockstep.proto.archive.LogPosition;
@@ -35,7 +35,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -247,9 +246,8 @@ public final class ReplayedState implements Closeable {
 
     /** Writes a backup. Clients have seen later revisions, so its restore skips as many as a forced start would. */
     public void writeTo(OutputStream out) throws IOException {
-        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
         long seen = Math.max(revision(), newestRevision);
-        long skipped = seen - revision() + SiteRestoreRules.skippedByForce(member.site(), seen, nowMicros);
+        long skipped = new RevisionJump(member.site(), seen, System.currentTimeMillis()).ofRecovery() - revision();
         member.writeTo(
                 out, BackupManifest.newBuilder().setSkippedRevisions(skipped).build());
     }

@@ -13,7 +13,7 @@ import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.bootstrap.DataDirIdentity;
 import io.lockstep.node.state.apply.OfflineStateSummary;
-import io.lockstep.node.state.apply.SiteRestoreRules;
+import io.lockstep.node.state.apply.RevisionJump;
 import io.lockstep.node.state.apply.StateRestorer;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.PosixFiles;
@@ -23,8 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -259,8 +257,7 @@ final class SingleMemberRebootstrap {
         Path next = Files.createDirectory(DataDirEntry.NEXT.in(DataDirEntry.NEXT.unfinishedIn(directory)));
         DataDirectory.create(DataDirEntry.STATE.in(next));
         long skipped = cause == StateRestorer.Cause.FORCED
-                ? SiteRestoreRules.skippedByForce(
-                        old.site(), old.revision(), ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))
+                ? new RevisionJump(old.site(), old.revision(), System.currentTimeMillis()).ofRecovery() - old.revision()
                 : 0;
         StateRestorer.make(
                 DataDirEntry.STATE.in(next),

@@ -9,6 +9,7 @@ import io.lockstep.node.datadir.directory.NativeLibraries;
 import io.lockstep.node.datadir.directory.OfflineMemberState;
 import io.lockstep.node.datadir.identity.FirstStartIdentity;
 import io.lockstep.node.raft.bootstrap.DataDirIdentity;
+import io.lockstep.node.state.apply.RevisionJump;
 import io.lockstep.node.state.apply.SiteRestoreRules;
 import io.lockstep.node.state.apply.StateOpenException;
 import io.lockstep.node.state.apply.StateRestorer;
@@ -38,7 +39,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -316,12 +316,12 @@ public final class ClusterRecovery implements AutoCloseable {
             long seen = selector.copies().stream()
                     .mapToLong(CopyReport::getRevision)
                     .reduce(archiveEndRevision, Math::max);
-            long nowMicros = TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli());
+            RevisionJump jump = new RevisionJump(site, seen, now.toEpochMilli());
             // Even a complete directory of etcd may have been restored from an old snapshot.
             CopyReport.Kind kind = selector.best().getKind();
             long start = kind == CopyReport.Kind.BACKUP || kind == CopyReport.Kind.ETCD
-                    ? SiteRestoreRules.startOfRestore(site, seen, now.toEpochMilli())
-                    : seen + SiteRestoreRules.skippedByForce(site, seen, nowMicros);
+                    ? jump.ofRestore()
+                    : jump.ofRecovery();
             plan.setSkippedRevisions(start - selector.best().getRevision());
         }
         return plan.build();

@@ -170,10 +170,10 @@ public record BackupRestorer(
 
     /** Unpacks the state, and gives it the id and the member list of the new cluster. */
     private void bootstrapState(byte[] digest, long skipped, StateRestorer.Unpacker unpacker) throws IOException {
-        String origin = HexFormat.of().formatHex(digest) + "+" + skipped + (jumpsByClock() ? "+clock" : "")
+        String origin = HexFormat.of().formatHex(digest) + "+" + skipped + (jumpsByClock() ? "+clock10" : "")
                 + (source.isEmpty() ? "" : "+" + String.join(",", source));
         // The cluster id depends on the backup. So the new cluster refuses sessions of the old cluster, and members
-        // that were restored from other data.
+        // that were restored from other data, or by a release whose jump has another unit.
         Founding bootstrap = Founding.of(cluster, clusterToken, origin);
         StateRestorer.Jump jump = jumpsByClock() ? StateRestorer.Jump.BY_LEADER : StateRestorer.Jump.COMPACTS;
         StateRestorer.make(

@@ -78,7 +78,7 @@ public final class AutoCompaction {
         inFlight.set(true);
         proposer.compact(revision, Deadlines.after(PROPOSAL_NANOS)).whenComplete((done, failure) -> {
             if (failure == null || isCompacted(failure)) {
-                if (failure == null) { // a revision that a restore has skipped only counts as compacted
+                if (failure == null) {
                     LOG.info("history is compacted up to revision {}", revision);
                 }
                 doneTo = revision;

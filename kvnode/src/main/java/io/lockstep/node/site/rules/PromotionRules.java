@@ -1,7 +1,7 @@
 package io.lockstep.node.site.rules;
 
+import io.lockstep.node.state.apply.RevisionJump;
 import io.lockstep.node.state.apply.SiteRecords;
-import io.lockstep.node.state.apply.SiteRestoreRules;
 import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
@@ -19,10 +19,9 @@ import java.util.stream.Stream;
  * <p><b>Problem.</b> A lost source may have used the next revisions for changes that never arrived, and another standby
  * may be promoted later. Clients use revisions as fencing tokens, so no number may name two changes.
  *
- * <p><b>Rule.</b> A promoted site's next revision is the number of microseconds since 1970, plus a billion for each
- * epoch. No site writes a million revisions a second, so a later promotion starts above every revision that an earlier
- * promoted site has written. This holds as long as the two sites' clocks differ by less than half the time between the
- * promotions.
+ * <p><b>Rule.</b> A promoted site's next revision comes from the clock ({@link RevisionJump}), so a later promotion
+ * starts above every revision that an earlier promoted site has written. This holds as long as the two sites' clocks
+ * differ by less than half the time between the promotions.
  *
  * <p><b>A replaced site may still be ahead:</b> it was recovered after the promotion, or a clock was wrong. Revisions
  * never fall, so it can follow only once the leading site has a higher revision. To get there, the leading site pauses
@@ -31,7 +30,7 @@ import java.util.stream.Stream;
 public final class PromotionRules {
     /**
      * The highest revision that a promotion overtakes. It leaves space for a trillion writes below 2^53, above
-     * which JavaScript and Lua round a number.
+     * which JavaScript rounds a number.
      */
     private static final long MAX_START = (1L << 53) - 1_000_000_000_000L;
 
@@ -130,7 +129,7 @@ public final class PromotionRules {
 
     private static Lead.Builder lead(SiteState here, long epoch, long above, Timeline fresh) {
         long seen = Math.max(here.revision(), above);
-        long start = SiteRestoreRules.startOfPromotion(here.record(), seen, epoch, fresh.getStartedMillis());
+        long start = new RevisionJump(here.record(), seen, fresh.getStartedMillis()).ofPromotion(epoch);
         return Lead.newBuilder()
                 .setEpoch(epoch)
                 .setSkippedRevisions(start - here.revision())

@@ -110,6 +110,9 @@ final class CommandExecutor {
         if (rules.evictsByShare()) {
             deduplication.evictByShare();
         }
+        if (rules.compactsInGaps()) {
+            writer.compactInGaps();
+        }
     }
 
     /**

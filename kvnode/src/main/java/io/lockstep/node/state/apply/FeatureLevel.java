@@ -25,11 +25,14 @@ public final class FeatureLevel {
     /** The level from which a restored or recovered cluster skips revisions without compacting its history. */
     public static final int GAPS = 7;
 
+    /** The level from which a restored cluster jumps in units of 10 µs; see {@link RevisionJump}. */
+    public static final int SHORT_JUMPS = 8;
+
     /**
      * The highest level that this software can execute. It is raised once per release, with the first command that
      * needs it. Until then it equals the floor.
      */
-    public static final int SUPPORTED = 7;
+    public static final int SUPPORTED = 8;
 
     private FeatureLevel() {}
 

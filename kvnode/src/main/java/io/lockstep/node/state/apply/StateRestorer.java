@@ -156,7 +156,7 @@ public final class StateRestorer {
         }
         StateMetadataRows.putSite(batch, record);
         int needed = changes.jump() == Jump.BY_LEADER
-                ? GAPS_FORMAT
+                ? StateFormatVersion.of(FeatureLevel.SHORT_JUMPS)
                 : changes.source().isEmpty() ? 0 : SITES_FORMAT;
         int format = Math.max(found.format(), needed);
         StateMetadataRows.putIdentity(batch, new StateMetadataRows.Identity(format, changes.clusterId()));

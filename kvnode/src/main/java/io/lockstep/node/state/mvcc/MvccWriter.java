@@ -41,6 +41,8 @@ public final class MvccWriter {
     /** The number of keys from which a deletion is written in bulk. */
     private long bulkFromKeys = Long.MAX_VALUE;
 
+    private boolean compactsInGaps;
+
     public MvccWriter(ApplyBatch batch, RevisionBounds revisions, long maxCommandChangeBytes) {
         this.batch = batch;
         this.revisions = revisions;
@@ -383,8 +385,14 @@ public final class MvccWriter {
         }
     }
 
+    /** From now on, a compaction within a gap compacts to the gap's end, which has the same keys. */
+    public void compactInGaps() {
+        compactsInGaps = true;
+    }
+
     /** Compacts history before the revision. Readers lose access at once; {@link Compactor} deletes the rows later. */
-    public void compact(long revision) {
+    public void compact(long requested) {
+        long revision = compactsInGaps ? revisions.next(requested - 1) : requested;
         if (revision == revisions.compact() || revisions.isCompacted(revision)) {
             throw new KvException.Rejected(KvError.COMPACTED);
         }

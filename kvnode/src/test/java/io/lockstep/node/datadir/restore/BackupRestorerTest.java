@@ -182,7 +182,7 @@ public class BackupRestorerTest {
         restored.forEach(this::started);
         long written = put(restored.get(1), "d", "1").getHeader().getRevision();
 
-        assertThat(written).isGreaterThan(1_000_000_000_000L);
+        assertThat(written).isBetween(1_000_000_000_000L, 99_999_999_999_999L);
         assertThat(fromBeforeTheJump.get(30, TimeUnit.SECONDS).getCompactRevision())
                 .isEqualTo(written - 1);
         for (KvNode node : restored) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.lockstep.node.state.apply.SiteRestoreRules;
+import io.lockstep.node.state.apply.RevisionJump;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;
@@ -36,15 +36,15 @@ final class PromotionRulesTest {
         for (long nowMillis : List.of(0L, START_MILLIS, START_MILLIS + 200 * yearMillis)) {
             long first = promoted(shared, 1, nowMillis);
 
-            assertThat(first - shared).isBetween(1_000_000_000L, 2_000_000_000L);
-            assertThat(promoted(shared, 1, nowMillis + MINUTE_MILLIS)).isNotCloseTo(first, within(1_000_000L));
+            assertThat(first - shared).isBetween(100_000_000L, 200_000_000L);
+            assertThat(promoted(shared, 1, nowMillis + MINUTE_MILLIS)).isNotCloseTo(first, within(100_000L));
         }
     }
 
     @Test
     void promotionOrRecovery_betweenTwoRestoresOfOneBackup_startsBetweenThem() {
         SiteRecord backup = SiteRecord.getDefaultInstance();
-        long first = SiteRestoreRules.startOfRestore(backup, 10, START_MILLIS);
+        long first = new RevisionJump(backup, 10, START_MILLIS).ofRestore();
         SiteRecord restored = SiteRecord.newBuilder()
                 .addTimelines(Timeline.newBuilder()
                         .setCause(Timeline.Cause.RESTORE)
@@ -62,12 +62,11 @@ final class PromotionRulesTest {
                             .getLead()
                             .getSkippedRevisions();
 
-            long recovered = standby.revision()
-                    + SiteRestoreRules.skippedByForce(restored, standby.revision(), nowMillis * 1_000);
+            long recovered = new RevisionJump(restored, standby.revision(), nowMillis).ofRecovery();
 
-            long second = SiteRestoreRules.startOfRestore(backup, 10, nowMillis + 2_000);
+            long second = new RevisionJump(backup, 10, nowMillis + 2_000).ofRestore();
             assertThat(List.of(promoted, recovered))
-                    .allSatisfy(start -> assertThat(start).isBetween(first + 1_000_000, second - 1_000_000));
+                    .allSatisfy(start -> assertThat(start).isBetween(first + 100_000, second - 100_000));
         }
     }
 
@@ -87,12 +86,11 @@ final class PromotionRulesTest {
         long shared = promoted(10, 0, START_MILLIS);
         for (int minutes = 0; minutes < 60; minutes++) {
             long nowMillis = START_MILLIS + minutes * MINUTE_MILLIS;
-            long recovered = shared
-                    + SiteRestoreRules.skippedByForce(
-                            SiteRecord.newBuilder().setEpoch(1).build(), shared, nowMillis * 1_000);
+            long recovered =
+                    new RevisionJump(SiteRecord.newBuilder().setEpoch(1).build(), shared, nowMillis).ofRecovery();
 
-            assertThat(recovered).isGreaterThanOrEqualTo(shared + 100_000_000);
-            assertThat(promoted(shared, 1, nowMillis + MINUTE_MILLIS)).isGreaterThan(recovered + 100_000_000);
+            assertThat(recovered).isGreaterThanOrEqualTo(shared + 10_000_000);
+            assertThat(promoted(shared, 1, nowMillis + MINUTE_MILLIS)).isGreaterThan(recovered + 10_000_000);
         }
     }
 }

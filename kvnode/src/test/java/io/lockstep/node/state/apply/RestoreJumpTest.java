@@ -1,7 +1,5 @@
 package io.lockstep.node.state.apply;
 
-import static io.lockstep.node.state.apply.SiteRestoreRules.REVISIONS_PER_EPOCH;
-import static io.lockstep.node.state.apply.SiteRestoreRules.startOfRestore;
 import static io.lockstep.node.state.apply.StateHarness.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,8 +8,6 @@ import io.lockstep.node.state.apply.StateRestorer.Changes;
 import io.lockstep.node.state.apply.StateRestorer.Jump;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.history.RevisionAtRequest;
-import io.lockstep.proto.site.SiteRecord;
-import io.lockstep.proto.site.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,9 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A restored state reuses no revision, and keeps its history. */
 class RestoreJumpTest {
     private static final long NOW = 1_800_000_000_000L;
-    private static final long START = 1_800_010_000_000_000L;
+    private static final long START = 3_278_440_000_000L;
     private static final int BEFORE_GAPS = FeatureLevel.GAPS - 1;
-    private static final SiteRecord SITE = SiteRecord.getDefaultInstance();
 
     @TempDir
     Path temp;
@@ -63,7 +58,7 @@ class RestoreJumpTest {
         try (StateHarness restored = restored()) {
             assertThat(restored.run(put("a", "3")).revision()).isEqualTo(START + 1);
             assertThat(restored.changes.get(0)).isEqualTo(new AppliedChanges(3, START, List.of()));
-            assertThat(restored.state.level().inUse()).isEqualTo(FeatureLevel.GAPS);
+            assertThat(restored.state.level().inUse()).isEqualTo(FeatureLevel.SHORT_JUMPS);
         }
         try (StateHarness restarted = new StateHarness(temp.resolve("restored"))) {
             Transcript steps = new Transcript(restarted);
@@ -75,13 +70,35 @@ class RestoreJumpTest {
                 assertThat(steps.run("get a rev=" + skipped)).isEqualTo("error: COMPACTED");
                 assertThat(steps.run("txn\n  then put a 9\n  then get a rev=" + skipped))
                         .isEqualTo("error: COMPACTED");
-                assertThat(steps.run("compact " + skipped)).isEqualTo("error: COMPACTED");
             }
             steps.run("compact 3");
             assertThat(steps.run("get a rev=4")).isEqualTo("error: COMPACTED");
             steps.run("compact " + START);
             assertThat(steps.run("get a rev=3")).isEqualTo("error: COMPACTED");
             assertThat(steps.run("get a rev=" + START)).contains("a=2");
+        }
+    }
+
+    @Test
+    void compaction_withinTheGap_discardsTheHistoryBeforeIt() throws IOException {
+        try (StateHarness restored = restored()) {
+            Transcript steps = new Transcript(restored);
+            steps.run("put a 3");
+
+            assertThat(steps.run("compact " + (START + 1 - 1_000))).doesNotContain("error");
+
+            assertThat(steps.run("get a rev=3")).isEqualTo("error: COMPACTED");
+            assertThat(steps.run("get a rev=" + START)).contains("a=2");
+            assertThat(steps.run("compact " + (START - 1))).isEqualTo("error: COMPACTED");
+        }
+    }
+
+    /** Members of 0.9.0 execute the same log. */
+    @Test
+    void compaction_withinAGapAtLevel7_isRejected() throws IOException {
+        try (StateHarness recovered = restored(FeatureLevel.GAPS, 100, Jump.KEEPS_HISTORY, Cause.FORCED)) {
+            assertThat(new Transcript(recovered).run("compact 50")).isEqualTo("error: COMPACTED");
+            assertThat(new Transcript(recovered).run("get a rev=2")).contains("a=1");
         }
     }
 
@@ -125,33 +142,6 @@ class RestoreJumpTest {
         try (StateHarness recovered = restored(BEFORE_GAPS, 100, Jump.KEEPS_HISTORY, Cause.FORCED)) {
             assertThat(new Transcript(recovered).run("get a rev=3")).isEqualTo("error: COMPACTED");
             assertThat(recovered.state.level().inUse()).isEqualTo(BEFORE_GAPS);
-        }
-    }
-
-    @Test
-    void restore_afterPromotionsThatTheBackupLacks_startsAboveThem() {
-        long promoted = SiteRestoreRules.startAbove(3, REVISIONS_PER_EPOCH, 10, NOW * 1_000);
-
-        assertThat(startOfRestore(SITE, 3, NOW + 1_000)).isEqualTo(promoted + 1_000_000);
-    }
-
-    @Test
-    void restores_ofASiteThatIsAheadOfTheClock_riseWithTheClock() {
-        long ahead = START + 5 * REVISIONS_PER_EPOCH;
-        SiteRecord site = SiteRecord.newBuilder()
-                .addTimelines(Timeline.newBuilder().setFirstRevision(ahead).setStartedMillis(NOW))
-                .build();
-
-        assertThat(startOfRestore(site, ahead + 9, NOW + 1_000)).isEqualTo(ahead + 1_000_000);
-        assertThat(startOfRestore(site, ahead + 9, NOW + 2_000)).isEqualTo(ahead + 2_000_000);
-    }
-
-    @Test
-    void restores_withAWrongClock_startAboveTheBackupAndApart() {
-        for (long millis : List.of(1_000L, 100 * NOW)) {
-            assertThat(startOfRestore(SITE, START, millis))
-                    .isBetween(START + REVISIONS_PER_EPOCH, START + 2 * REVISIONS_PER_EPOCH)
-                    .isNotEqualTo(startOfRestore(SITE, START, millis + 1_000));
         }
     }
 }

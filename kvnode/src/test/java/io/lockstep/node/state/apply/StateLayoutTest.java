@@ -22,6 +22,7 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.state.apply.StateRestorer.Cause;
 import io.lockstep.node.state.apply.StateRestorer.Changes;
 import io.lockstep.node.state.apply.StateRestorer.Jump;
+import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
@@ -39,6 +40,7 @@ import io.lockstep.proto.log.RenewLeases;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.log.SourceLease;
 import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -168,13 +170,15 @@ class StateLayoutTest {
         assertThat(rowsAfterRestore()).isEqualTo(read("/state-format-8.txt"));
     }
 
-    /** A state is restored, and its first entry jumps to the leader's time. */
+    /** A state is restored as 0.9.0 does it, and its first entry jumps to the leader's time. */
     private String rowsAfterRestore() throws IOException {
         Path backup = temp.resolve("backup");
+        SiteRecord awaitingJump;
         try (StateHarness original = new StateHarness(temp.resolve("original"))) {
             original.timeMillis = 1_000_000;
             original.run(7, put("before", "v")).requireAccepted();
             original.state.checkpoint(backup);
+            awaitingJump = new SiteRestoreRules(original.state.site(), StateHarness.CLUSTER, 2).branched(0, -1);
         }
         Path directory = temp.resolve("state");
         StateRestorer.make(
@@ -187,7 +191,16 @@ class StateLayoutTest {
                     }
                 },
                 new Changes(
-                        StateHarness.CLUSTER, StateHarness.founders(), 0, Jump.BY_LEADER, List.of(), Cause.RESTORED));
+                        StateHarness.CLUSTER, StateHarness.founders(), 0, Jump.COMPACTS, List.of(), Cause.RESTORED));
+        try (StorageMemory memory = new StorageMemory(1 << 20, 1 << 20)) {
+            Database database =
+                    Database.open(StateDirectory.open(directory).current().orElseThrow(), memory);
+            ApplyBatch batch = new ApplyBatch(database);
+            StateMetadataRows.putSite(batch, awaitingJump);
+            batch.write();
+            database.flush();
+            database.close();
+        }
         try (StateHarness restored = new StateHarness(directory)) {
             restored.timeMillis = 2_000_000;
             restored.run(7, put("after", "v")).requireAccepted();
