@@ -122,8 +122,15 @@ public final class Failover implements PreVoteFilter {
     }
 
     private void askIfDue() {
-        if (takeTurn() && expireLostLeader()) {
-            JRaftInternals.get().askForPreVotes(jraft);
+        try {
+            if (takeTurn() && expireLostLeader()) {
+                JRaftInternals.get().askForPreVotes(jraft);
+            }
+        } catch (IllegalStateException e) {
+            // JRaft releases its lock in the middle of a pre-vote, and throws if it was stopped meanwhile.
+            if (!isClosed) {
+                throw e;
+            }
         }
     }
 
