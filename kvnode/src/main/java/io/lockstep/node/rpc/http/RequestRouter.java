@@ -23,6 +23,8 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,8 @@ import org.slf4j.LoggerFactory;
  */
 public record RequestRouter(HttpEntrance entrance, ExposedHttpPaths paths, boolean checksHosts, boolean probesOnly) {
     private static final Logger LOG = LoggerFactory.getLogger(RequestRouter.class);
+    private static final Pattern ORIGIN_WITHOUT_DNS =
+            Pattern.compile("https?://((localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?)");
 
     void route(HttpRequest request, HttpLink link) {
         RequestTarget target = admit(request, link);
@@ -69,8 +73,7 @@ public record RequestRouter(HttpEntrance entrance, ExposedHttpPaths paths, boole
 
     /**
      * Returns null if the request is refused. A browser sends a simple POST or opens a WebSocket without asking first, so it is
-     * not enough to omit the CORS headers. An origin that equals the Host header is no exception, because that is what a page
-     * sends after DNS rebinding.
+     * not enough to omit the CORS headers.
      */
     private @Nullable RequestTarget admit(HttpRequest request, HttpLink link) {
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
@@ -82,7 +85,7 @@ public record RequestRouter(HttpEntrance entrance, ExposedHttpPaths paths, boole
             link.refuse(
                     HttpResponseStatus.MISDIRECTED_REQUEST,
                     ": use a host name that is in --host-whitelist, or use TLS");
-        } else if (origin != null && !entrance.access().allowsOrigin(origin)) {
+        } else if (origin != null && !entrance.access().allowsOrigin(origin) && !isOwnAddress(origin, request)) {
             link.refuse(
                     HttpResponseStatus.FORBIDDEN, ": the origin \"" + origin + "\" is not allowed: add it to --cors");
         } else if (request.protocolVersion().majorVersion() != 1) {
@@ -96,6 +99,15 @@ public record RequestRouter(HttpEntrance entrance, ExposedHttpPaths paths, boole
             link.refuse(HttpResponseStatus.BAD_REQUEST, "");
         }
         return link.hasResponse() ? null : target;
+    }
+
+    /**
+     * Some WebSocket libraries send their target as the origin. So does a page after DNS rebinding, but that needs a name
+     * which DNS resolves. No page has a node's IP address as its origin, because a node serves none.
+     */
+    private static boolean isOwnAddress(String origin, HttpRequest request) {
+        Matcher address = ORIGIN_WITHOUT_DNS.matcher(origin);
+        return address.matches() && address.group(1).equals(request.headers().get(HttpHeaderNames.HOST));
     }
 
     private static HttpResponseStatus statusOf(Throwable malformed) {

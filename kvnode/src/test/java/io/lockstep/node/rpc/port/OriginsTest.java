@@ -40,9 +40,7 @@ class OriginsTest {
     @Test
     void byDefault_everyOriginIsRefused_andNothingIsWritten() throws Exception {
         try (TestPort port = new TestPort()) {
-            // After DNS rebinding, a page's origin is the host that it calls.
-            String rebound = "http://127.0.0.1:" + port.address().getPort();
-            for (String origin : List.of(OTHER, "null", rebound)) {
+            for (String origin : List.of(OTHER, "null", "http://127.0.0.1:1", "http://localhost:1")) {
                 HttpResponse<String> response = port.send("POST", "/v3/kv/put", PUT, "Origin", origin);
 
                 assertThat(response.statusCode()).isEqualTo(403);
@@ -55,6 +53,18 @@ class OriginsTest {
             HttpResponse<String> noPage = port.post("/v3/kv/put", PUT);
             assertThat(noPage.statusCode()).isEqualTo(200);
             assertThat(noPage.headers().firstValue(ALLOW_ORIGIN)).isEmpty();
+        }
+    }
+
+    @Test
+    void ownTargetAsTheOrigin_isAllowedUnlessDnsRebindingCanCauseIt() throws Exception {
+        try (TestPort port = new TestPort()) {
+            for (String host : List.of("10.0.0.1:2379", "[::1]:2379", "localhost:2379")) {
+                assertThat(openWebSocket(port, host, "http://" + host)).startsWith("HTTP/1.1 101");
+            }
+            for (String host : List.of("other.example:2379", "10.0.0.1.example:2379", "localhost.example")) {
+                assertThat(openWebSocket(port, host, "http://" + host)).startsWith("HTTP/1.1 403");
+            }
         }
     }
 
@@ -110,9 +120,13 @@ class OriginsTest {
         return port.send(method, path, "", "Origin", OTHER).statusCode();
     }
 
-    /** Returns the status line of the response. */
     private static String openWebSocket(TestPort port, String origin) throws IOException {
-        String request = "GET /v3/watch HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+        return openWebSocket(port, "localhost", origin);
+    }
+
+    /** Returns the status line of the response. */
+    private static String openWebSocket(TestPort port, String host, String origin) throws IOException {
+        String request = "GET /v3/watch HTTP/1.1\r\nHost: " + host + "\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
                 + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nOrigin: " + origin
                 + "\r\n\r\n";
         try (Socket socket = port.connect()) {
