@@ -95,7 +95,7 @@ class PromotedLearnerTest {
                         getClass().getClassLoader(),
                         new Class<?>[] {ReplicatorGroup.class},
                         (_, method, arguments) -> method.getName().equals("waitCaughtUp") && !action.call()
-                                ? Boolean.FALSE
+                                ? false
                                 : method.invoke(replicators, arguments)));
     }
 }

@@ -222,7 +222,7 @@ final class SitesUpgradeTest {
 
     private static long put(UpgradedSite site) {
         site.awaitReads();
-        return site.client.keys().put("last", "v").revision();
+        return site.client.keys().put("last", "v").revision().orElseThrow();
     }
 
     /** The latest release raises data of the first one only to its own floor, which is below today's. */
