@@ -42,6 +42,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What queues for locks and elections do beyond what a real etcd can be compared in; on three nodes. */
 @Tag("full")
@@ -243,6 +245,25 @@ class RecipesTest {
         revoke(first);
         assertThat(done(repeated)).isNotNull();
         assertThat(behind).isNotDone();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock", "campaign"})
+    void caller_thatHasAskedAgainAndGivesUp_leavesTheQueue(String kind) throws Exception {
+        String name = "gives-up-" + kind;
+        long lease = grant();
+        done(lock(0, name, grant()));
+        List<ListenableFuture<?>> attempts = new ArrayList<>();
+        for (int node = 0; node < 3; node++) {
+            long before = revision();
+            attempts.add(kind.equals("lock") ? lock(node, name, lease) : campaign(node, name, lease));
+            await().atMost(TIMEOUT).until(() -> revision() > before);
+        }
+
+        attempts.forEach(attempt -> attempt.cancel(true));
+
+        // The lease lasts longer.
+        await().atMost(Duration.ofSeconds(30)).until(() -> keysBelow(name) == 1);
     }
 
     @Test

@@ -228,23 +228,23 @@ public final class LockWaitQueue {
     }
 
     /**
-     * Releases the place, and then fails with {@code why}. The place is kept if another call with the same lease has
-     * created it or taken it over, because that call may hold the lock.
+     * Releases the place, and then fails with {@code why}. The place is kept if a later call with the same lease has
+     * taken it over. If an earlier call has created it, that call may hold the lock. The place is then released only
+     * while an older key exists, which proves that it has never had its turn.
      */
     private <R> CompletableFuture<R> leave(Place place, RpcCall call, Throwable why) {
-        if (place.created() != place.taken()) {
-            return CompletableFuture.failedFuture(why);
-        }
         Compare mine = Compare.newBuilder()
                 .setKey(place.key())
                 .setTarget(Compare.CompareTarget.MOD)
                 .setResult(Compare.CompareResult.EQUAL)
                 .setModRevision(place.taken())
                 .build();
+        RequestOp deletion = RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(place.key()))
+                .build();
         TxnRequest.Builder delete = TxnRequest.newBuilder()
                 .addCompare(mine)
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(place.key())));
+                .addSuccess(place.created() == place.taken() ? deletion : unlessFirst(place, deletion));
         // The retries must not keep the original call and its request in memory.
         RpcCall caller = call.detached();
         // The deletion needs no permission. Otherwise the key of a waiter that has lost its permission would block the
@@ -253,6 +253,17 @@ public final class LockWaitQueue {
                 Command.newBuilder().setUser(place.user()).setByCluster(true).build();
         return cleanups.run(place.key().size(), () -> txn(delete, byCluster.toBuilder(), step(caller)))
                 .thenCompose(_ -> CompletableFuture.failedFuture(why));
+    }
+
+    /** The comparison stops at the first older key. */
+    private static RequestOp unlessFirst(Place place, RequestOp operation) {
+        ByteString prefix = prefix(place.name());
+        Compare.Builder noneIsOlder = created(prefix, place.created() - 1).toBuilder()
+                .setRangeEnd(endOf(prefix))
+                .setResult(Compare.CompareResult.GREATER);
+        return RequestOp.newBuilder()
+                .setRequestTxn(TxnRequest.newBuilder().addCompare(noneIsOlder).addFailure(operation))
+                .build();
     }
 
     /** The result of reading one key: the header, and the key if it exists. */
