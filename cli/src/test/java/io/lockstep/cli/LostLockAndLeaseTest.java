@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +121,79 @@ final class LostLockAndLeaseTest {
         await().atMost(TIMEOUT).until(() -> child.info().command().isEmpty());
     }
 
+    static Stream<String> jobsOfAKilledHolder() {
+        return Stream.concat(jobs().stream(), Stream.of("exec env -i sh -c \"$1\" \"$0\""));
+    }
+
+    @ParameterizedTest
+    @MethodSource("jobsOfAKilledHolder")
+    void lock_thatIsKilled_takesItsCommandAlong_butNoOtherHolders(String job) throws Exception {
+        String name = "killed" + job.length();
+        Process bystander = lockInAProcess("--ttl=600", name + "-not", "sh", "-c", "echo held; read line; exit $line");
+        Process killed = lockInAProcess("--ttl=600", name, "sh", "-c", job, folder.toString(), JOB);
+        List<ProcessHandle> all = new ArrayList<>();
+        try {
+            assertThat(bystander.inputReader(UTF_8).lines().anyMatch("held"::equals))
+                    .isTrue();
+            await().atMost(TIMEOUT).until(() -> Files.exists(folder.resolve("pid")));
+            long pid = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
+            killed.descendants().forEach(all::add);
+            all.add(ProcessHandle.of(pid).orElseThrow());
+
+            killed.toHandle().destroyForcibly();
+
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() ->
+                            all.stream().allMatch(each -> each.info().command().isEmpty()));
+            bystander.getOutputStream().write("7\n".getBytes(UTF_8));
+            bystander.getOutputStream().close();
+            assertThat(bystander.waitFor())
+                    .as("the exit code, from standard input")
+                    .isEqualTo(7);
+        } finally {
+            all.forEach(ProcessHandle::destroyForcibly);
+            killed.destroyForcibly().waitFor();
+            bystander.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void command_ofALock_staysInTheSessionAndProcessGroupThatOwnTheTerminal() throws IOException {
+        Path stat = folder.resolve("stat");
+
+        assertThat(kv(
+                        "lock",
+                        "job",
+                        "sh",
+                        "-c",
+                        "cat /proc/$$/stat > \"$0\"",
+                        RawArgumentBytes.ofText(stat.toString())))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(0);
+
+        assertThat(groupSessionAndTerminal(stat)).isEqualTo(groupSessionAndTerminal(Path.of("/proc/self/stat")));
+    }
+
+    private static List<String> groupSessionAndTerminal(Path stat) throws IOException {
+        return List.of(Files.readString(stat).replaceFirst(".*\\) ", "").split(" ", -1))
+                .subList(2, 5);
+    }
+
+    @Test
+    void daemon_thatTheCommandLeavesBehind_outlivesTheLock() throws Exception {
+        Process holding =
+                lockInAProcess("--ttl=600", "daemon", "sh", "-c", "(" + JOB + ") > /dev/null &", folder.toString());
+        assertThat(holding.waitFor()).isZero();
+
+        await().atMost(TIMEOUT).until(() -> Files.exists(folder.resolve("pid")));
+        long pid = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
+        ProcessHandle daemon = ProcessHandle.of(pid).orElseThrow();
+        await().atMost(TIMEOUT)
+                .during(Duration.ofSeconds(3))
+                .until(() -> daemon.info().command().isPresent());
+    }
+
     @Test
     void lock_thatCannotBeRenewed_stopsTheCommandBeforeItExpires() {
         ClientLink link = cluster.link("holder");
@@ -184,20 +259,7 @@ final class LostLockAndLeaseTest {
     void waiter_thatGetsSigterm_leavesTheQueueSilently() throws Exception {
         try (Lease lease = client.keys().openLease(Duration.ofHours(1));
                 Lock _ = client.keys().lock("busy", lease, TIMEOUT)) {
-            Process waiter = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            Kv.class.getName(),
-                            "lock",
-                            "--endpoints=" + cluster.endpoint(0),
-                            "--command-timeout=2m",
-                            "--ttl=600",
-                            "busy")
-                    .redirectError(folder.resolve("errors").toFile())
-                    .start();
+            Process waiter = lockInAProcess("--ttl=600", "busy");
             try {
                 await().atMost(TIMEOUT).until(() -> client.keys().list("busy/").count() == 2);
             } finally {
@@ -220,6 +282,22 @@ final class LostLockAndLeaseTest {
         Map<String, String> environment =
                 Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "2m");
         return holder.submit(() -> Kv.run(words, new KvRun(environment, folder).console(said)));
+    }
+
+    private Process lockInAProcess(String... words) throws IOException {
+        Stream<String> kv = Stream.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Kv.class.getName(),
+                "lock",
+                "--endpoints=" + cluster.endpoint(0),
+                "--command-timeout=2m");
+        return new ProcessBuilder(Stream.concat(kv, Stream.of(words)).toList())
+                .redirectError(ProcessBuilder.Redirect.appendTo(
+                        folder.resolve("errors").toFile()))
+                .start();
     }
 
     /** Appends a command that writes its arguments into the file "arguments". */

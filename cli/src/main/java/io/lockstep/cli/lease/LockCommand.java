@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
                     + " has exited.",
             "",
             "If the lock is lost or about to expire, kv stops COMMAND and its child processes, and exits with 1. It sends"
-                    + " SIGTERM, and at most 2 seconds later SIGKILL.",
+                    + " SIGTERM, and at most 2 seconds later SIGKILL. The same happens if kv itself is killed.",
             "",
             "Examples:",
             "  kv lock jobs                             holds the lock until Ctrl-C",
@@ -134,7 +134,14 @@ final class LockCommand extends ClientCommand {
                 if (held.getKvsCount() == 0 || !lock.isHeld()) {
                     throw new CommandFailed(lost("lock"));
                 }
-                return command == null ? hold(held, lock) : supervise(start(command, held), lock, lease, client);
+                if (command == null) {
+                    return hold(held, lock);
+                }
+                try (CommandWatchdog watchdog = CommandWatchdog.start(variable(lock), grace(lease))) {
+                    Process process = start(command, held);
+                    watchdog.guard(process);
+                    return supervise(process, lock, lease, client);
+                }
             }
         });
     }
@@ -231,16 +238,12 @@ final class LockCommand extends ClientCommand {
 
     /** Waits for the command. Its success counts only if the lock was held to the end. */
     private int supervise(Process process, Lock lock, Lease lease, KvClient client) {
-        // A renewal that hangs is repeated at another member with a third of the TTL left, so the notice is shorter.
-        Duration notice = Collections.min(List.of(MAX_NOTICE, lease.ttl().dividedBy(4)));
         try {
-            boolean isExpiring = expiresFirst(lease, notice, CompletableFuture.anyOf(process.onExit(), lock.lost()));
+            boolean isExpiring = expiresFirst(lease, CompletableFuture.anyOf(process.onExit(), lock.lost()));
             if (process.isAlive()) {
                 String why = isExpiring ? "the lock is about to expire: its lease could not be renewed" : lost("lock");
                 console().error(why + "; stopping the command");
-                // The last fifth of the notice is left for SIGKILL to take effect.
-                ProcessTree.stop(
-                        process, KEY_VARIABLE + "=" + lock.key().toStringUtf8(), notice.minus(notice.dividedBy(5)));
+                ProcessTree.stop(process, variable(lock), grace(lease));
                 return CommandFailed.FAILED;
             }
             // Ask isEnding last: the shutdown hook may release the lock during the check.
@@ -255,8 +258,23 @@ final class LockCommand extends ClientCommand {
         }
     }
 
+    private static String variable(Lock lock) {
+        return KEY_VARIABLE + "=" + lock.key().toStringUtf8();
+    }
+
+    /** A renewal that hangs is repeated at another member with a third of the TTL left, so the notice is shorter. */
+    private static Duration notice(Lease lease) {
+        return Collections.min(List.of(MAX_NOTICE, lease.ttl().dividedBy(4)));
+    }
+
+    /** The last fifth of the notice is left for SIGKILL to take effect. */
+    private static Duration grace(Lease lease) {
+        return notice(lease).multipliedBy(4).dividedBy(5);
+    }
+
     /** Waits for the event, but returns true as soon as the lease has no more time left than the notice. */
-    private static boolean expiresFirst(Lease lease, Duration notice, CompletableFuture<?> event) {
+    private static boolean expiresFirst(Lease lease, CompletableFuture<?> event) {
+        Duration notice = notice(lease);
         CountDownLatch happened = new CountDownLatch(1);
         event.thenRun(happened::countDown);
         try {
