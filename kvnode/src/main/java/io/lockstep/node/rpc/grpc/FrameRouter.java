@@ -44,6 +44,7 @@ final class FrameRouter extends Http2FrameListenerDecorator {
         this.streamLimit = new GrowingStreamLimit(connection.handler(), port.maxStreams());
         this.backlog = new BacklogShedder(connection, port.admission());
         this.fastPath = new UnaryFastPath(connection, port.calls(), backlog, this);
+        streamLimit.liftNettysLimit();
     }
 
     @Override
@@ -63,6 +64,11 @@ final class FrameRouter extends Http2FrameListenerDecorator {
             return;
         }
         newestStream = id;
+        if (streamLimit.isExceeded()) {
+            connection.reset(id, Http2Error.REFUSED_STREAM);
+            connection.flushSoon();
+            return;
+        }
         int bytes = GrpcHeaders.sizeBytes(headers);
         Calls.Method method = endOfStream ? null : port.fastMethod(headers.path());
         if (method == null) {
@@ -153,6 +159,12 @@ final class FrameRouter extends Http2FrameListenerDecorator {
         fastPath.handOver(ctx, id);
         connection.cancelling(id);
         super.onRstStreamRead(ctx, id, errorCode);
+    }
+
+    @Override
+    public void onSettingsAckRead(ChannelHandlerContext ctx) throws Http2Exception {
+        streamLimit.liftNettysLimit();
+        super.onSettingsAckRead(ctx);
     }
 
     @Override

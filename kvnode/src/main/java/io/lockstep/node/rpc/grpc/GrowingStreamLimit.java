@@ -18,6 +18,9 @@ import java.util.List;
  *
  * <p><b>Rule.</b> The member announces {@link #FIRST} streams. It raises that towards the setting only for those that may stay
  * open, such as watches and locks. So about that many calls can be ahead of a keep-alive. Runs on the event loop.
+ *
+ * <p>A client may open streams before it has read the limit. netty would refuse such a stream without recording its id, and
+ * would then close the whole connection at the stream's data. So this class counts in netty's place.
  */
 final class GrowingStreamLimit {
     static final int FIRST = 8_192;
@@ -31,14 +34,23 @@ final class GrowingStreamLimit {
     private final Http2ConnectionHandler handler;
     private final Http2Connection.PropertyKey mayLast;
     private final int maxStreams;
-    private int announced = FIRST;
+    private int announced;
     private int lasting;
 
     GrowingStreamLimit(Http2ConnectionHandler handler, int maxStreams) {
-
         this.handler = handler;
         this.mayLast = handler.connection().newKey();
         this.maxStreams = maxStreams;
+        this.announced = Math.min(FIRST, maxStreams);
+    }
+
+    /** Must be called at the start, and whenever the client acknowledges settings, because netty then applies their limit. */
+    void liftNettysLimit() {
+        handler.connection().remote().maxActiveStreams(Integer.MAX_VALUE);
+    }
+
+    boolean isExceeded() {
+        return handler.connection().remote().numActiveStreams() > announced;
     }
 
     void onStream(ChannelHandlerContext ctx, int id, String path) {
@@ -58,8 +70,6 @@ final class GrowingStreamLimit {
     private void raiseIfNeeded(ChannelHandlerContext ctx) {
         if (announced < maxStreams && announced - lasting <= FIRST / 2) {
             announced = Math.min(maxStreams, lasting + FIRST);
-            // netty would wait for the acknowledgement, which a client may send after its next streams.
-            handler.connection().remote().maxActiveStreams(announced);
             handler.encoder().writeSettings(ctx, new Http2Settings().maxConcurrentStreams(announced), ctx.newPromise());
         }
     }

@@ -304,7 +304,6 @@ class CallContractTest {
         assertError(second.awaitEnd(), KvError.TOO_MANY_REQUESTS);
     }
 
-    /** The excess stream sends only its headers, because netty closes the whole connection at its first data. */
     @ParameterizedTest
     @EnumSource(names = {"FAST_PATH", "GRPC_JAVA", "JSON_HTTP2"})
     void call_beyondTheStreamsOfItsConnection_isRefusedAndTheOthersContinue(ContractEntrance entrance)
@@ -322,12 +321,21 @@ class CallContractTest {
             client.data(1, body, true).flush();
             Served served = port.awaitServed();
 
-            client.headers(3, headers);
+            String refused = Long.toString(Http2Error.REFUSED_STREAM.code());
+            client.headers(3, headers).data(3, body, false);
+            assertThat(client.answer(3).fields).containsEntry("reset", refused);
+            client.data(3, new byte[0], true)
+                    .acknowledgeSettings()
+                    .headers(5, headers)
+                    .data(5, body, true);
+            assertThat(client.answer(5).fields).containsEntry("reset", refused);
 
-            assertThat(client.answer(3).fields).containsEntry("reset", Long.toString(Http2Error.REFUSED_STREAM.code()));
             served.response().complete(WRITTEN);
             assertThat(client.answer(1).fields).containsEntry(":status", "200").doesNotContainKey("reset");
             assertThat(port.awaitReleased()).containsExactly("OK");
+            client.headers(7, headers).data(7, body, true).flush();
+            port.awaitServed().response().complete(WRITTEN);
+            assertThat(client.answer(7).fields).containsEntry(":status", "200").doesNotContainKey("reset");
         }
     }
 

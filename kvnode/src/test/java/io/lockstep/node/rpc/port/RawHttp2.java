@@ -114,6 +114,10 @@ final class RawHttp2 implements AutoCloseable {
         return frame(Http2FrameTypes.WINDOW_UPDATE, 0, stream, number(bytes));
     }
 
+    RawHttp2 acknowledgeSettings() throws IOException {
+        return frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, new byte[0]);
+    }
+
     RawHttp2 ping() throws IOException {
         return frame(Http2FrameTypes.PING, 0, 0, new byte[Long.BYTES]);
     }
