@@ -24,6 +24,10 @@ final class SecuritySettingsCheck {
             Pattern.compile("(^|[-._])((ca)?certs?|certificates?|ca|crl|key|tls|ssl"
                     + "|cipher|auth|authentication|bcrypt|password|whitelist|gateway|security)($|[-._])");
 
+    /** Words that only the settings of a server have. */
+    private static final Pattern SERVER_WORD =
+            Pattern.compile("trusted|crl|allowed|cipher|whitelist|archive|(cert|client)-auth");
+
     private static final String CONFIG_FILE = Settings.CONFIG_FILE.name();
     private static final String ROOT_PASSWORD = "root-password";
     private static final String FROM_FILE = "-file";
@@ -91,10 +95,14 @@ final class SecuritySettingsCheck {
         }
     }
 
-    /** Other programs have variables with the same prefix, so only a name that is close to a setting's counts. */
+    /**
+     * Other programs have variables with the same prefix, such as Calico's {@code ETCD_CA_CERT_FILE}. So a name counts only
+     * if it is a typo, or if it differs from a setting by a word and can't be a client's. Clients have an
+     * {@code ETCD_CERTFILE} too, and a port with TLS never starts without its own certificate and key.
+     */
     private Optional<String> ofVariable(String name, RawSetting variable) {
         String withoutFile = name.replaceFirst(FROM_FILE + "$", "");
-        if (withoutFile.equals(ROOT_PASSWORD)) {
+        if (Set.of(ROOT_PASSWORD, "certfile", "keyfile").contains(withoutFile)) {
             return Optional.empty();
         }
         if (OBSOLETE.containsKey(name)) {
@@ -105,6 +113,7 @@ final class SecuritySettingsCheck {
         }
         return misspelt(name)
                 .or(() -> securitySettings()
+                        .filter(_ -> SERVER_WORD.matcher(name).find())
                         .filter(setting -> SettingNames.differByAWord(setting, name) && !inEffect.containsKey(setting))
                         .findFirst())
                 .flatMap(setting -> insteadOf(setting, variable));

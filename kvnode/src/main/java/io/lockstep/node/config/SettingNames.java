@@ -13,9 +13,13 @@ final class SettingNames {
         return prefix + setting.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    /** Returns the setting whose name differs from the typed one by at most two adjacent letters, ignoring dashes. */
+    /**
+     * Returns the setting whose name differs from the typed one by at most two adjacent letters, ignoring dashes. The
+     * letters "ca" are no typo: {@code ca-cert-file} names another certificate than {@code cert-file} does.
+     */
     static Optional<String> nearest(String typed, Collection<String> settings) {
         return settings.stream()
+                .filter(_ -> !typed.matches("(.*-)?ca-?(cert|key).*"))
                 .filter(name -> difference(name, typed) <= Math.min(2, name.length() / 2))
                 .min((a, b) -> Integer.compare(difference(a, typed), difference(b, typed)));
     }

@@ -262,6 +262,7 @@ class SettingSourcesTest {
                 "/x",
                 "PATH",
                 "/bin"));
+        environment.put("ETCD_CA_CERT_FILE", "calico.crt");
         parse(environment);
         assertThat(sources.warnings()).isEmpty();
         assertThat(sources.usedVariables()).isEmpty();

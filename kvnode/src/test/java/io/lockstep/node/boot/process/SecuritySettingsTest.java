@@ -74,6 +74,10 @@ final class SecuritySettingsTest {
             ETCD_CLIENT_CERT_AUHT=true                            | use ETCD_CLIENT_CERT_AUTH instead
             ETCD_TRUSTED_CA=hunter2                               | use ETCD_TRUSTED_CA_FILE instead
             ETCD_CLIENT_TRUSTED_CA_FILE=hunter2                   | use ETCD_TRUSTED_CA_FILE instead
+            ETCD_TRUSTED_CA_CERT_FILE=hunter2                     | use ETCD_TRUSTED_CA_FILE instead
+            ETCD_CLIENT_AUTH=true                                 | use ETCD_CLIENT_CERT_AUTH instead
+            ETCD_PEER_ALLOWED_CN=hunter2                          | use ETCD_PEER_CERT_ALLOWED_CN instead
+            ca-cert-file: hunter2                                 | correct its name
             ETCD_ROOT_PASSWD=hunter2                              | ETCD_ROOT_PASSWD has no effect
             ETCD_ENABLE_GRPC_GATEWY=false                         | use ETCD_ENABLE_GRPC_GATEWAY instead
             LOCKSTEP_ARCHIVE_KEYFILE=hunter2                      | use LOCKSTEP_ARCHIVE_KEY_FILE instead
@@ -97,6 +101,9 @@ final class SecuritySettingsTest {
     @CsvSource(delimiter = '|', textBlock = """
             ETCD_SERVICE_HOST=10.0.0.1; ETCD_PORT_2379_TCP=tcp://10.0.0.1:2379; ETCD_AUTO_TLS_PORT=tcp://10.0.0.1:1
             ETCD_CERT=a; ETCD_KEY=a; ETCD_CACERT=a; ETCD_PASSWORD=a; ETCD_CONFIG_DIR=a; LOCKSTEP_CERT=a
+            ETCD_CA_CERT_FILE=a; ETCD_CACERT_FILE=a; ETCD_CA_KEY_FILE=a; ETCD_PEER_CA_CERT_FILE=a
+            ETCD_CERTFILE=a; ETCD_KEYFILE=a; ETCD_CAFILE=a; ETCD_CLIENT_CERT=a; ETCD_CLIENT_KEY=a; ETCD_PEER_CERT=a
+            ETCD_SSL_CERT_FILE=a; ETCD_TLS_KEY_FILE=a; ETCD_BACKUP_CONFIG_FILE=a; ETCD_TLS_VERSION=a
             ETCD_HEARTBEAT_INTERVALL=200; ETCD_DISCOVERY=a; ETCD_NAME_FILE=a; hearbeat-interval: 200
             ETCD_CLIENT_CERT_AUHT=false; peer-transport-security: {peer-client-cert-auth: false}
             ETCD_TLS_MIN_VERISON=TLS1.3; --tls-min-version=TLS1.3
