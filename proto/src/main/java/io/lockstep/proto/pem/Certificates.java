@@ -41,7 +41,12 @@ public final class Certificates {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException e) {
-            throw new IOException("\"" + file + "\" holds a damaged certificate: " + e.getMessage(), e);
+            // Only the JDK's message tells an empty subject or issuer from damage.
+            String what = String.valueOf(e.getMessage()).matches("(?s).*(Empty \\w+ DN|subject field is empty).*")
+                    ? "a certificate without a subject or an issuer, which Java can't read: give the certificate and its"
+                            + " CA a subject, such as a common name (commonName in cert-manager)"
+                    : "a damaged certificate: " + e.getMessage();
+            throw new IOException("\"" + file + "\" holds " + what, e);
         }
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.fixtures.TestCa;
+import io.lockstep.fixtures.TestCertificate;
+import io.lockstep.fixtures.TestCertificate.Signed;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -23,6 +25,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x500.RDN;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x9.ECNamedCurveTable;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
@@ -196,5 +203,43 @@ class KeyMaterialTest {
         assertThatThrownBy(this::load).hasMessageContaining("damaged private key");
         Files.delete(key);
         assertThatThrownBy(this::load).hasMessage("\"" + key + "\" does not exist");
+    }
+
+    @Test
+    void certificate_withoutASubject_isReadOnlyIfItsCaHasOne() throws Exception {
+        X500Name empty = new X500Name(new RDN[0]);
+        TestCertificate nameless = TestCertificate.leaf("x")
+                .subject(empty)
+                .with(
+                        Extension.subjectAlternativeName,
+                        true,
+                        new GeneralNames(new GeneralName(GeneralName.dNSName, "db")));
+        Signed ca = TestCertificate.ca("ca").selfSigned();
+        Signed issued = nameless.by(ca);
+        issued.writeKey(key);
+
+        TestCertificate.write(certificate, List.of(issued));
+        assertThat(load().chain()).hasSize(1);
+
+        // Made by "openssl req -x509 -subj /", because Bouncy Castle writes no empty issuer.
+        String selfSigned = """
+                -----BEGIN CERTIFICATE-----
+                MIIBAjCBtaADAgECAhRHhp8SIx//0jZwHnpOCElsCMJmTjAFBgMrZXAwADAeFw0y
+                NzAxMTAxNDEyMDhaFw0yNzAxMTIxNDEyMDhaMAAwKjAFBgMrZXADIQDhhawJI+YE
+                QAJo7p85wqS2n1LFT6h+4QPtuWCbBdnKt6NBMD8wDAYDVR0TAQH/BAIwADAQBgNV
+                HREBAf8EBjAEggJkYjAdBgNVHQ4EFgQUlYQbmaV4mKN59+slor2oA+f2TUYwBQYD
+                K2VwA0EAHiwTsDX1Btb04qUzAIOFgqTHGrJ1dG5rUEZeXMuwkROixvc9UZ+GKQZt
+                rctWhafhXp3rB/jLNNP0PeNHyBp8Dg==
+                -----END CERTIFICATE-----
+                """;
+        String notCritical = TestCa.pem(nameless.names("DNS:db").by(ca).certificate());
+        for (String refused : List.of(selfSigned, notCritical)) {
+            TestCa.write(certificate, refused);
+            assertThatThrownBy(this::load)
+                    .hasMessageContainingAll(certificate.toString(), "give the certificate and its CA a subject")
+                    .hasMessageNotContaining("damaged");
+        }
+        TestCa.write(certificate, TestCa.pem("CERTIFICATE", new byte[] {0x30, 1, 1}));
+        assertThatThrownBy(this::load).hasMessageContaining("damaged certificate");
     }
 }
