@@ -32,6 +32,11 @@ public record PeerTls(MemberTls member, boolean optional, boolean checksAddresse
                 false);
     }
 
+    /** Whether the members compare addresses with certificates. Without a CA, they don't ask for certificates. */
+    public boolean demandsNamedAddress() {
+        return checksAddresses && member.files().authorities().isPresent();
+    }
+
     public PeerTls withOptional(boolean isOptional) {
         return new PeerTls(member, isOptional, checksAddresses);
     }

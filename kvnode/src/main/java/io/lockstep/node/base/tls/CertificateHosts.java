@@ -24,11 +24,13 @@ public record CertificateHosts(List<InetAddress> addresses, List<String> names) 
         return addresses.isEmpty() && names.isEmpty();
     }
 
-    /** Leaves out an empty name too, which Java would resolve to the loopback. */
-    public List<String> exactNames() {
-        return names.stream()
-                .filter(name -> !name.startsWith(WILDCARD) && !name.isEmpty())
-                .toList();
+    /**
+     * Returns the DNS names whose addresses count as the certificate's: first the advertised hosts that it covers, and then its
+     * exact names. Leaves out an empty name, which Java would resolve to the loopback.
+     */
+    public Stream<String> namesToResolve(List<String> advertised) {
+        Stream<String> exact = names.stream().filter(name -> !name.startsWith(WILDCARD) && !name.isEmpty());
+        return Stream.concat(advertised.stream().filter(this::covers), exact).distinct();
     }
 
     public boolean hasWildcard() {

@@ -41,6 +41,8 @@ public final class JoinClient {
                 builder.usePlaintext();
             } else {
                 builder.sslContext(PortTlsContexts.ofMembers(tls.member()).clientOfJdk());
+                builder.localSocketPicker(
+                        new SourceAddressPicker(tls, Handshake.hostsIn(request), PeerAddressCheck.Dns.SYSTEM));
             }
             channel = builder.build();
         } catch (IOException e) {

@@ -23,7 +23,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -183,8 +182,8 @@ final class PeerAddressCheck implements AutoCloseable {
     private List<BooleanSupplier> questionsAbout(Caller caller) {
         CertificateHosts certified = caller.certified();
         List<BooleanSupplier> questions = new ArrayList<>();
-        Stream.concat(caller.advertised().stream().filter(certified::covers), certified.exactNames().stream())
-                .distinct()
+        certified
+                .namesToResolve(caller.advertised())
                 .forEach(host -> questions.add(() -> dns.addressesOf(host).contains(caller.address())));
         // Java accepts a PTR record only if its name resolves to the address, so exact names gain nothing from it.
         if (certified.hasWildcard()) {

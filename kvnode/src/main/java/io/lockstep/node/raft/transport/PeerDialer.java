@@ -11,6 +11,7 @@ import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.proto.host.GrpcChannelBuilders;
 import io.netty.channel.Channel;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,7 @@ record PeerDialer(RaftConfig config, @Nullable PortTlsContexts tls, PeerTlsFailu
             monitor.attachTo(socket);
             if (contexts != null) {
                 socket.pipeline().addFirst(new OutgoingTlsObserver(contexts, failures, peer));
+                socket.pipeline().addFirst(sourceAddressPicker().inBackground());
             }
             return socket;
         });
@@ -57,5 +59,11 @@ record PeerDialer(RaftConfig config, @Nullable PortTlsContexts tls, PeerTlsFailu
                 .flowControlWindow(PeerTransport.WINDOW_BYTES)
                 .disableRetry()
                 .build();
+    }
+
+    private SourceAddressPicker sourceAddressPicker() {
+        List<String> hosts =
+                config.port().advertised().stream().map(PeerAddress::host).toList();
+        return new SourceAddressPicker(config.port().tls().orElseThrow(), hosts, PeerAddressCheck.Dns.SYSTEM);
     }
 }

@@ -10,7 +10,6 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.lockstep.node.base.loops.EventLoops;
-import io.lockstep.node.base.tls.MemberTls;
 import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerAddress;
@@ -83,7 +82,6 @@ final class PeerServer implements AutoCloseable {
     private final PeerAddressCheck addressCheck =
             new PeerAddressCheck(PeerAddressCheck.Dns.SYSTEM, PeerAddressCheck.DNS_DELAY);
     private final PeerTlsFailureLog tlsFailures = new PeerTlsFailureLog(LOG::warn);
-    private @Nullable Thread ownAddressWarning;
     /** The refusals logged so far, so that a retry does not log the same line again. Written by event loops. */
     private final Set<String> loggedRefusals = ConcurrentHashMap.newKeySet();
 
@@ -104,12 +102,8 @@ final class PeerServer implements AutoCloseable {
         this.timer = timer;
         this.linkFaults = config.port().linkFaults();
         this.loops = loops;
-        Optional<MemberTls> checked = config.port()
-                .tls()
-                .filter(PeerTls::checksAddresses)
-                .map(PeerTls::member)
-                .filter(member -> member.files().authorities().isPresent());
-        this.checksAddresses = checked.isPresent();
+        this.checksAddresses =
+                config.port().tls().filter(PeerTls::demandsNamedAddress).isPresent();
         try {
             for (RaftConfig.Listener listener : config.port().listeners()) {
                 NettyServerBuilder builder = builder(config, listener, tls);
@@ -119,10 +113,6 @@ final class PeerServer implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
-        }
-        if (checked.isPresent()) {
-            ownAddressWarning =
-                    new OwnAddressWarning(config, addressCheck, PeerAddressCheck.Dns.SYSTEM).start(checked.get());
         }
     }
 
@@ -288,9 +278,6 @@ final class PeerServer implements AutoCloseable {
 
     @Override
     public void close() {
-        if (ownAddressWarning != null) {
-            ownAddressWarning.interrupt();
-        }
         servers.forEach(Server::shutdownNow);
         addressCheck.close();
         try {

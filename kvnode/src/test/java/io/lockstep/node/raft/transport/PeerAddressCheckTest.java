@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.grpc.Attributes;
 import io.lockstep.fixtures.TestCa;
-import io.lockstep.node.raft.LinkFaultInjector;
-import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.PeerMember;
-import io.lockstep.node.raft.RaftConfig;
-import io.lockstep.node.raft.RaftLimits;
+import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.transport.PeerAddressCheck.Refusal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,9 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -137,28 +138,39 @@ class PeerAddressCheckTest {
         assertThat(check.refusal(certificate, CALLER, List.of())).isCompletedWithValue(Optional.empty());
     }
 
-    /** The other member is on the loopback, so this one would connect from 127.0.0.1. */
+    /** The kernel would connect to a peer on the loopback from the peer's address. No packet is sent. */
     @ParameterizedTest
-    @CsvSource({"127.0.0.1, 127.0.0.1, false", "10.0.0.1, 10.0.0.1, true", "n1.lan, n1.lan, true", "own, own, false"})
-    void ownCertificate_thatTheOthersWouldRefuse_isFound(String ownHost, String certified, boolean isFound)
+    @EnabledOnOs(OS.LINUX)
+    @CsvSource(textBlock = """
+            # advertised,   certified,           peer,      source
+            127.0.0.3,      127.0.0.3,           127.0.0.1, 127.0.0.3
+            own.lan,        own.lan,             127.0.0.1, 127.0.0.3
+            own.lan,        *.lan,               127.0.0.1, 127.0.0.3
+            n1.lan own.lan, *.lan,               127.0.0.1, 127.0.0.3
+            # With several interfaces, the kernel's choice stays if it is valid.
+            127.0.0.3,      127.0.0.3 127.0.0.1, 127.0.0.1,
+            own.lan,        own.lan other.lan,   127.0.0.1,
+            # Behind NAT, the advertised address is not local.
+            n1.lan,         n1.lan,              127.0.0.1,
+            # The advertised address would be refused too, or can't reach the peer.
+            127.0.0.3,      127.0.0.9,           127.0.0.1,
+            own.lan,        own.lan,             ::1,
+            """)
+    void member_connectsFromItsAdvertisedAddress_onlyIfThatHelps(
+            String advertised, String certified, String peer, @Nullable String source, @TempDir Path folder)
             throws Exception {
-        records.put("own", "127.0.1.1");
-        PeerMember self = new PeerMember(1, new PeerAddress(ownHost, 1, 0));
-        RaftConfig config = new RaftConfig(
-                self,
-                "test",
-                "test",
-                RaftConfig.Cluster.of(7, List.of(self, new PeerMember(2, new PeerAddress("127.0.0.1", 2, 0)))),
-                Path.of("unused"),
-                new RaftConfig.Port(self.address(), new InetSocketAddress(0), Optional.empty(), LinkFaultInjector.OPEN),
-                new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(500)),
-                RaftLimits.DEFAULTS);
+        records.putAll(Map.of("127.0.0.3", "127.0.0.3", "own.lan", "127.0.0.3", "other.lan", "127.0.0.1"));
+        PeerTls tls = new PeerTls(folder.resolve("crt"), folder.resolve("key"), folder.resolve("ca"));
+        new TestCa("ca")
+                .issue("member", certified.split(" ", -1))
+                .writeTo(folder.resolve("crt"), folder.resolve("key"));
+        List<String> hosts = List.of(advertised.split(" ", -1));
+        InetSocketAddress to = new InetSocketAddress(peer, 1);
 
-        Optional<String> warning =
-                new OwnAddressWarning(config, check, dns).find(certificate(certified), Duration.ZERO);
-
-        assertThat(warning.filter(line -> line.contains("does not name 127.0.0.1"))
-                        .isPresent())
-                .isEqualTo(isFound);
+        assertThat(new SourceAddressPicker(tls, hosts, dns).createSocketAddress(to, Attributes.EMPTY))
+                .isEqualTo(source == null ? null : new InetSocketAddress(source, 0));
+        assertThat(new SourceAddressPicker(tls.withAddressCheck(false), hosts, dns)
+                        .createSocketAddress(to, Attributes.EMPTY))
+                .isNull();
     }
 }

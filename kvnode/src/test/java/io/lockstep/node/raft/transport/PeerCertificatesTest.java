@@ -31,6 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two members with mutual TLS, of which the second has a certificate that is wrong, or becomes so. */
@@ -45,7 +47,7 @@ class PeerCertificatesTest {
     private final LogLines log = new LogLines("io.lockstep.node.raft.transport");
     private final TestCa ca;
     private final PeerMember one;
-    private final PeerMember two;
+    private PeerMember two;
 
     @TempDir
     Path directory;
@@ -87,7 +89,8 @@ class PeerCertificatesTest {
                 Path.of("unused"),
                 new RaftConfig.Port(
                         self.address(),
-                        new InetSocketAddress(HERE, self.address().port()),
+                        new InetSocketAddress(
+                                self.address().host(), self.address().port()),
                         Optional.of(tls),
                         LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofSeconds(30)),
@@ -143,7 +146,6 @@ class PeerCertificatesTest {
         PeerTransport there = start(two, tls("two", ca.issue("two", ELSEWHERE)));
 
         String cause = "CN=two does not name 127.0.0.1";
-        awaitWarning("will refuse this member", cause);
         awaitWarning("refused a stream of member 2", cause);
         awaitWarning("refuses this member: ", cause);
         awaitWarning("no TLS connection to peer " + two.address().hostPort(), cause);
@@ -179,5 +181,25 @@ class PeerCertificatesTest {
         assertThat(JoinClient.ask(one.address(), tls("named", ca.issue("named", "localhost")), join, TIMEOUT)
                         .getRunning())
                 .isTrue();
+    }
+
+    /** Linux connects from 127.0.0.1 to every address of the loopback, as it would from a virtual IP. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void member_whoseKernelPrefersAnotherAddress_joinsAndConnectsFromItsOwn() throws Exception {
+        two = new PeerMember(2, new PeerAddress(ELSEWHERE, two.address().port(), 0));
+        PeerTls narrow = tls("two", ca.issue("two", ELSEWHERE));
+        PeerTransport here = start(one, tls("one", ca.issue("one")));
+        here.answerJoins(request -> CompletableFuture.completedFuture(JoinReply.getDefaultInstance()));
+        JoinRequest join = JoinRequest.newBuilder()
+                .setPeerUrl("https://" + two.address().hostPort())
+                .build();
+
+        assertThat(JoinClient.ask(one.address(), narrow, join, TIMEOUT).getRefusal())
+                .isEmpty();
+
+        PeerTransport there = start(two, narrow);
+        await().atMost(TIMEOUT).until(() -> here.isComplete(2) && there.isComplete(1));
+        assertThat(log.warnings()).isEmpty();
     }
 }
