@@ -8,23 +8,29 @@ import java.io.PrintStream;
 import java.time.Duration;
 
 /**
- * Stops a command as {@link ProcessTree} does, but after this process has been killed. A shell reads a pipe that only this
- * process holds open, so the kernel ends its input. The shell is not the command's parent, so the command keeps its terminal,
- * its standard input and its exit code.
+ * Stops a command with its descendants, since a shell script passes no signal on to the programs that do its work. A shell
+ * does that when its input ends. Only this process holds that pipe open, so the command also stops if this process is killed.
+ * The shell is not the command's parent, so the command keeps its terminal, its standard input and its exit code.
  */
 record CommandWatchdog(Process shell) implements AutoCloseable {
     /**
      * The shell ignores the signals that a terminal or a supervisor sends to the whole group. It does nothing if the command has
-     * ended by itself. Each way to find the descendants covers for the other: small images lack pgrep, and only Linux has /proc.
+     * ended by itself. It lists the processes before the first signal, because one whose parent has ended is no descendant.
+     * Small images lack pgrep, and only Linux has /proc, where the variable also finds the orphans.
      */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM; exec > /dev/null 2>&1
-            tree() { [ $# = 0 ] || { printf '%s\\n' "$@"; tree $(pgrep -P "$(echo "$@" | tr ' ' ,)"); }; }
+            in_proc() { grep -lxE "PPid:.($(echo "$1" | tr , '|'))" /proc/[0-9]*/status | cut -d/ -f3; }
+            tree() { [ $# = 0 ] || { printf '%s\\n' "$@"; ids=$(echo "$@" | tr ' ' ,); tree $(pgrep -P $ids || in_proc $ids); }; }
             marked() { grep -lzxF "$1" /proc/[0-9]*/environ | cut -d/ -f3; }
+            any_runs() { for each; do kill -0 "$each" && return; done; false; }
             read -r pid; read -r end
             [ -z "$pid" ] || kill -0 "$pid" || exit
+            sleep "$2" & grace=$!
             all=$(tree $pid $(marked "$1") | sort -u)
-            kill $all; sleep "$2"; kill -9 $(tree $all $(marked "$1"))
+            kill $all
+            while any_runs $all && any_runs $grace; do sleep 0.02; done
+            kill -9 $grace $(tree $all $(marked "$1"))
             """;
 
     /**
@@ -46,7 +52,18 @@ record CommandWatchdog(Process shell) implements AutoCloseable {
 
     /** Does not throw if somebody has killed the shell, because the command is running and must still be supervised. */
     void guard(Process command) {
-        new PrintStream(shell.getOutputStream(), true, US_ASCII).println(command.pid());
+        input().println(command.pid());
+    }
+
+    /** Sends SIGTERM, and SIGKILL to what is left after the grace period. Blocks until then. */
+    void stop(Process command) {
+        input().close();
+        shell.onExit().join();
+        command.destroyForcibly(); // in case somebody has killed the shell
+    }
+
+    private PrintStream input() {
+        return new PrintStream(shell.getOutputStream(), true, US_ASCII);
     }
 
     @Override

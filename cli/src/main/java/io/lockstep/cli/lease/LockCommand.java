@@ -137,10 +137,13 @@ final class LockCommand extends ClientCommand {
                 if (command == null) {
                     return hold(held, lock);
                 }
-                try (CommandWatchdog watchdog = CommandWatchdog.start(variable(lock), grace(lease))) {
+                String variable = KEY_VARIABLE + "=" + lock.key().toStringUtf8();
+                // The last fifth of the notice is left for SIGKILL to take effect.
+                Duration grace = notice(lease).multipliedBy(4).dividedBy(5);
+                try (CommandWatchdog watchdog = CommandWatchdog.start(variable, grace)) {
                     Process process = start(command, held);
                     watchdog.guard(process);
-                    return supervise(process, lock, lease, client);
+                    return supervise(process, watchdog, lock, lease, client);
                 }
             }
         });
@@ -237,13 +240,13 @@ final class LockCommand extends ClientCommand {
     }
 
     /** Waits for the command. Its success counts only if the lock was held to the end. */
-    private int supervise(Process process, Lock lock, Lease lease, KvClient client) {
+    private int supervise(Process process, CommandWatchdog watchdog, Lock lock, Lease lease, KvClient client) {
         try {
             boolean isExpiring = expiresFirst(lease, CompletableFuture.anyOf(process.onExit(), lock.lost()));
             if (process.isAlive()) {
                 String why = isExpiring ? "the lock is about to expire: its lease could not be renewed" : lost("lock");
                 console().error(why + "; stopping the command");
-                ProcessTree.stop(process, variable(lock), grace(lease));
+                watchdog.stop(process);
                 return CommandFailed.FAILED;
             }
             // Ask isEnding last: the shutdown hook may release the lock during the check.
@@ -258,18 +261,9 @@ final class LockCommand extends ClientCommand {
         }
     }
 
-    private static String variable(Lock lock) {
-        return KEY_VARIABLE + "=" + lock.key().toStringUtf8();
-    }
-
     /** A renewal that hangs is repeated at another member with a third of the TTL left, so the notice is shorter. */
     private static Duration notice(Lease lease) {
         return Collections.min(List.of(MAX_NOTICE, lease.ttl().dividedBy(4)));
-    }
-
-    /** The last fifth of the notice is left for SIGKILL to take effect. */
-    private static Duration grace(Lease lease) {
-        return notice(lease).multipliedBy(4).dividedBy(5);
     }
 
     /** Waits for the event, but returns true as soon as the lease has no more time left than the notice. */

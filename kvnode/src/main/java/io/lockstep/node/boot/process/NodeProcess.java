@@ -174,9 +174,8 @@ public final class NodeProcess implements Callable<Integer> {
         onStarted.run();
         NativeHeapTrimmer.trimPeriodically();
         awaitQuietly(end);
-        // A removed member stops as after SIGTERM. After any other fatal error, the node is not closed, because that
-        // may
-        // hang on the broken part. The data is safe in the Raft log.
+        // A removed member stops as after SIGTERM. After any other fatal error, closing the node could hang on the
+        // broken part. The data is safe in the Raft log.
         if (node.isRemoved()) {
             node.close();
             logger().error("the node has stopped: {}", reason.get()); // Operators look at the last line.
