@@ -23,6 +23,13 @@ final class ServiceUnitTest {
         assertThat(values("SystemCallFilter").getLast()).doesNotStartWith("~").contains("@chown");
     }
 
+    /** A node exits with 2 if its host name does not resolve, or if its certificate or its disk is missing. */
+    @Test
+    void restart_isPreventedOnlyForANodeThatMustNotContinue() throws IOException {
+        assertThat(values("RestartPreventExitStatus")).containsExactly("3");
+        assertThat(values("StartLimitIntervalSec")).containsExactly("0");
+    }
+
     @Test
     void sandbox_letsTheNodeWriteToAnArchiveInAFolder() throws IOException {
         assertThat(values("ProtectSystem")).containsExactly("full");

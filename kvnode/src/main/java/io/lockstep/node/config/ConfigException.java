@@ -8,32 +8,20 @@ public final class ConfigException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
     private final @Nullable String setting;
-    private final boolean isTemporary;
 
     public ConfigException(String message) {
-        this(message, null, false);
+        this(message, null);
     }
 
-    private ConfigException(String message, @Nullable String setting, boolean isTemporary) {
+    private ConfigException(String message, @Nullable String setting) {
         super(message);
         this.setting = setting;
-        this.isTemporary = isTemporary;
     }
 
     static ConfigException of(String setting, Object value, String what) {
         String shown =
                 String.valueOf(value).replaceAll("://[^,]*@", "://***@"); // Hide the password that a URL may contain.
-        return new ConfigException("--" + setting + ": \"" + shown + "\" " + what, setting, false);
-    }
-
-    /** Returns a copy that {@link #isTemporary}. */
-    public ConfigException asTemporary() {
-        return new ConfigException(String.valueOf(getMessage()), setting, true);
-    }
-
-    /** Whether the same settings may work later, since they name something that can be late, such as a host or a file. */
-    public boolean isTemporary() {
-        return isTemporary;
+        return new ConfigException("--" + setting + ": \"" + shown + "\" " + what, setting);
     }
 
     /**

@@ -44,8 +44,7 @@ record DnsSrvResolver(String server) implements SrvDiscovery.Records {
             return List.of();
         } catch (NamingException e) {
             throw ConfigException.of(
-                            Settings.DISCOVERY_SRV.name(), name, "can't be looked up: " + ExceptionMessages.of(e))
-                    .asTemporary();
+                    Settings.DISCOVERY_SRV.name(), name, "can't be looked up: " + ExceptionMessages.of(e));
         }
     }
 

@@ -52,8 +52,7 @@ public record SiteAccess(
 
     private static void requireReadable(Path file) {
         if (!Files.isReadable(file)) {
-            throw new ConfigException("file \"" + file + "\" of the --site settings does not exist or can't be read")
-                    .asTemporary();
+            throw new ConfigException("file \"" + file + "\" of the --site settings does not exist or can't be read");
         }
     }
 }

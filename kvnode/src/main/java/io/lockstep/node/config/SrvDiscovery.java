@@ -50,13 +50,11 @@ final class SrvDiscovery {
                         .toList();
         if (own.size() != 1) {
             throw ConfigException.of(
-                            setting,
-                            domain,
-                            "needs one SRV record " + recordName(service, suffix, domain) + " for this member, "
-                                    + advertised
-                                    + ", and has " + (members.isEmpty() ? "no records" : members.values())
-                                    + ": correct the records or --initial-advertise-peer-urls")
-                    .asTemporary();
+                    setting,
+                    domain,
+                    "needs one SRV record " + recordName(service, suffix, domain) + " for this member, " + advertised
+                            + ", and has " + (members.isEmpty() ? "no records" : members.values())
+                            + ": correct the records or --initial-advertise-peer-urls");
         }
         return new InitialMembers(members, own.get(0));
     }

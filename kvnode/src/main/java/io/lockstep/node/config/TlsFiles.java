@@ -19,7 +19,7 @@ public record TlsFiles(Path certificate, Path key, Optional<Path> trustedCa) {
 
     private static void requireReadable(Path file) {
         if (!Files.isReadable(file)) {
-            throw new ConfigException("TLS file \"" + file + "\" does not exist or can't be read").asTemporary();
+            throw new ConfigException("TLS file \"" + file + "\" does not exist or can't be read");
         }
     }
 }

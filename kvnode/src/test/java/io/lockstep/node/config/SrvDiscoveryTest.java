@@ -63,9 +63,7 @@ class SrvDiscoveryTest {
     void records_withoutThisMember_refuseTheFirstStart() {
         assertThatThrownBy(() -> config(name -> List.of(), "a", 1))
                 .hasMessageContaining("needs one SRV record _etcd-server._tcp.example.test")
-                .hasMessageContaining("has no records")
-                .isInstanceOfSatisfying(
-                        ConfigException.class, e -> assertThat(e.isTemporary()).isTrue());
+                .hasMessageContaining("has no records");
         assertThatThrownBy(() -> config(name -> name.contains("-ssl") ? List.of("127.0.0.1:1") : List.of(), "a", 1))
                 .hasMessageContaining("has [https://127.0.0.1:1]");
     }
@@ -81,19 +79,6 @@ class SrvDiscoveryTest {
     void listOfMembers_nextToDns_isRefused() {
         assertThatThrownBy(() -> config(BROKEN, "a", 1, "--initial-cluster=a=http://127.0.0.1:1"))
                 .hasMessageContaining("both name the members");
-    }
-
-    @Test
-    @Tag("full")
-    void dnsServer_notStartedYet_isATemporaryFailure() throws IOException {
-        String url;
-        try (SrvServer server = new SrvServer(Map.of())) {
-            url = server.url();
-        }
-        assertThatThrownBy(() -> new DnsSrvResolver(url).of("example.test"))
-                .hasMessageContaining("can't be looked up")
-                .isInstanceOfSatisfying(
-                        ConfigException.class, e -> assertThat(e.isTemporary()).isTrue());
     }
 
     @Test

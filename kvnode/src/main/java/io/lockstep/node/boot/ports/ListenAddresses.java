@@ -27,9 +27,8 @@ public record ListenAddresses(NodeConfig config) {
         InetSocketAddress resolved() {
             InetSocketAddress address = new InetSocketAddress(url.host(), url.port());
             if (address.isUnresolved()) {
-                throw new ConfigException("--" + setting + ": \"" + url
-                                + "\" has a host name that can't be resolved on this machine")
-                        .asTemporary();
+                throw new ConfigException(
+                        "--" + setting + ": \"" + url + "\" has a host name that can't be resolved on this machine");
             }
             return address;
         }

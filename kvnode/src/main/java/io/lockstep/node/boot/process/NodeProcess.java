@@ -161,8 +161,7 @@ public final class NodeProcess implements Callable<Integer> {
             node = start(config, fatal);
         } catch (ConfigException e) {
             LogConfigurator.flush();
-            int usage = refuse(e.getMessage() + sources.place(e));
-            return e.isTemporary() ? EXIT_NOT_STARTED : usage;
+            return refuse(e.getMessage() + sources.place(e));
         } catch (Node.NotStarted e) {
             LogConfigurator.flush();
             System.err.println("kv node: " + LogTextEscaper.of(String.valueOf(e.getMessage())));

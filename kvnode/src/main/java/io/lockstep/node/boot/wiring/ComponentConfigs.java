@@ -35,7 +35,6 @@ import io.lockstep.node.rpc.port.ClientPortConfig;
 import io.lockstep.node.serve.watch.WatchLimits;
 import io.lockstep.node.state.apply.StateConfig;
 import io.lockstep.node.state.apply.StateLimits;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -159,8 +158,7 @@ final class ComponentConfigs {
                     tokens.privateKey().orElse(null));
             return new JwtTokens(keys, tokens.ttl(), clock::wallMillis, clusterId);
         } catch (IllegalArgumentException e) {
-            ConfigException refusal = new ConfigException("--auth-token: " + e.getMessage());
-            throw e.getCause() instanceof IOException ? refusal.asTemporary() : refusal;
+            throw new ConfigException("--auth-token: " + e.getMessage());
         }
     }
 

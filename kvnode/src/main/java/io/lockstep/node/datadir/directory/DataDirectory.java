@@ -65,8 +65,7 @@ public final class DataDirectory implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new ConfigException("--data-dir: \"" + path + "\" can't be used: " + ExceptionMessages.of(e)
-                            + (e instanceof AccessDeniedException ? "; " + accessAdvice(path) : ""))
-                    .asTemporary();
+                    + (e instanceof AccessDeniedException ? "; " + accessAdvice(path) : ""));
         }
     }
 
@@ -215,8 +214,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static ConfigException inUse(Path directory, String holder) {
         return new ConfigException("--data-dir: \"" + directory + "\" is in use by " + holder
-                        + "; stop it, or give this node a folder of its own")
-                .asTemporary();
+                + "; stop it, or give this node a folder of its own");
     }
 
     private static String read(FileChannel file) throws IOException {

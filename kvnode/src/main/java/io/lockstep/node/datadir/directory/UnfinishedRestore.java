@@ -47,14 +47,11 @@ public final class UnfinishedRestore implements Closeable {
     public static void requireNone(Path directory) {
         if (DataDirEntry.RECOVERING.isIn(directory)) {
             throw new ConfigException("--data-dir: the recovery of \"" + directory
-                            + "\" was interrupted or still runs: wait for it, or run the same \"kv recover\" again")
-                    .asTemporary();
+                    + "\" was interrupted or still runs: wait for it, or run the same \"kv recover\" again");
         }
         if (DataDirEntry.RESTORING.isIn(directory)) {
-            throw new ConfigException(
-                            "--data-dir: the restore into \"" + directory
-                                    + "\" was interrupted or still runs: wait for it, or run the same \"kv snapshot restore\" again")
-                    .asTemporary();
+            throw new ConfigException("--data-dir: the restore into \"" + directory
+                    + "\" was interrupted or still runs: wait for it, or run the same \"kv snapshot restore\" again");
         }
     }
 
