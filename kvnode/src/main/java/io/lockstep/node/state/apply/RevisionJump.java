@@ -2,7 +2,6 @@ package io.lockstep.node.state.apply;
 
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.Timeline;
-import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -42,8 +41,8 @@ public record RevisionJump(SiteRecord site, long seen, long nowMillis) {
     /** A backup knows nothing of later promotions, so a restore starts above those of this many further epochs. */
     private static final long UNKNOWN_EPOCHS = 10;
 
-    private static final Unit TEN_MICROS =
-            new Unit(10, micros(Instant.parse("2026-01-01T00:00:00Z").toEpochMilli()));
+    /** Its origin is the beginning of 2026. */
+    private static final Unit TEN_MICROS = new Unit(10, 1_767_225_600_000_000L);
 
     /** The unit of releases up to 0.9.0, whose jumps have 16 digits. A site that has made such a jump keeps it. */
     private static final Unit MICROS = new Unit(1, 0);
@@ -134,10 +133,6 @@ public record RevisionJump(SiteRecord site, long seen, long nowMillis) {
     }
 
     private long revisionAt(long millis) {
-        return unit().revisionAt(micros(millis));
-    }
-
-    private static long micros(long millis) {
-        return TimeUnit.MILLISECONDS.toMicros(millis);
+        return unit().revisionAt(TimeUnit.MILLISECONDS.toMicros(millis));
     }
 }
