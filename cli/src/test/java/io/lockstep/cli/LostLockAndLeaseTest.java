@@ -157,6 +157,28 @@ final class LostLockAndLeaseTest {
         }
     }
 
+    /** That is how "timeout -s KILL" ends kv. The inner "timeout" moves the job into a process group of its own. */
+    @Test
+    void lock_whoseWholeProcessGroupIsKilled_takesAlongAJobInAnotherGroup() throws Exception {
+        String wrapper = "timeout 600 sh -c \"$1\" \"$0\"; true";
+        Process killed = lockInAProcess("--ttl=600", "group", "sh", "-c", wrapper, folder.toString(), JOB);
+        try {
+            await().atMost(TIMEOUT).until(() -> Files.exists(folder.resolve("pid")));
+            long pid = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
+            ProcessHandle job = ProcessHandle.of(pid).orElseThrow();
+
+            assertThat(new ProcessBuilder("sh", "-c", "kill -9 -" + killed.pid())
+                            .start()
+                            .waitFor())
+                    .isZero();
+
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> job.info().command().isEmpty());
+        } finally {
+            killed.destroyForcibly().waitFor();
+        }
+    }
+
     @Test
     @EnabledOnOs(OS.LINUX)
     void command_ofALock_staysInTheSessionAndProcessGroupThatOwnTheTerminal() throws IOException {
@@ -286,6 +308,7 @@ final class LostLockAndLeaseTest {
 
     private Process lockInAProcess(String... words) throws IOException {
         Stream<String> kv = Stream.of(
+                "setsid",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",

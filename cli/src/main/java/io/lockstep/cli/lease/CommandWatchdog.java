@@ -14,9 +14,9 @@ import java.time.Duration;
  */
 record CommandWatchdog(Process shell) implements AutoCloseable {
     /**
-     * The shell ignores the signals that a terminal or a supervisor sends to the whole group. It does nothing if the command has
-     * ended by itself. It lists the processes before the first signal, because one whose parent has ended is no descendant.
-     * Small images lack pgrep, and only Linux has /proc, where the variable also finds the orphans.
+     * The shell ignores the signals that a terminal or a supervisor sends to the whole group. It lists the processes before
+     * the first signal, because one whose parent has ended is no descendant. Small images lack pgrep, and only Linux has
+     * /proc, where the variable also finds the orphans.
      */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM; exec > /dev/null 2>&1
@@ -25,13 +25,15 @@ record CommandWatchdog(Process shell) implements AutoCloseable {
             marked() { grep -lzxF "$1" /proc/[0-9]*/environ | cut -d/ -f3; }
             any_runs() { for each; do kill -0 "$each" && return; done; false; }
             read -r pid; read -r end
-            [ -z "$pid" ] || kill -0 "$pid" || exit
             sleep "$2" & grace=$!
             all=$(tree $pid $(marked "$1") | sort -u)
             kill $all
             while any_runs $all && any_runs $grace; do sleep 0.02; done
             kill -9 $grace $(tree $all $(marked "$1"))
             """;
+
+    /** In a session of its own, the shell survives a SIGKILL for this process's group. macOS has no setsid. */
+    private static final String DETACHED = "exec $(command -v setsid) /bin/sh -c \"$0\" sh \"$@\"";
 
     /**
      * Call this before the command starts. On Linux, the variable then finds a command whose id has not been passed on yet.
@@ -43,7 +45,8 @@ record CommandWatchdog(Process shell) implements AutoCloseable {
         String onePattern = variable.replace('\n', ' '); // grep would search for each line
         String seconds = Double.toString(grace.toMillis() / 1000.0);
         try {
-            return new CommandWatchdog(new ProcessBuilder("/bin/sh", "-c", SCRIPT, "sh", onePattern, seconds).start());
+            return new CommandWatchdog(
+                    new ProcessBuilder("/bin/sh", "-c", DETACHED, SCRIPT, onePattern, seconds).start());
         } catch (IOException noShell) {
             throw new CommandFailed(
                     "cannot start the shell that stops the command if kv dies: " + noShell.getMessage());
