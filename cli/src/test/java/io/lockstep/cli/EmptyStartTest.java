@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** A cluster without data does not start empty next to an archive that has data. Every other member starts. */
@@ -119,8 +121,10 @@ final class EmptyStartTest {
         assertRefused(member, true);
     }
 
-    @Test
-    void archiveUnreadable_memberWithDataOrRestoredStarts_andOnlyAnEmptyOneWaits() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void archiveUnreadable_memberWithDataOrRestoredStarts_andOnlyAnEmptyOneWaits(boolean endsWithTheFile)
+            throws Exception {
         Machine member = archivedMember();
         member.done("snapshot", "save", "backup.db");
         member.stop();
@@ -159,7 +163,11 @@ final class EmptyStartTest {
             await().during(Duration.ofMillis(500)).until(() -> !start.isDone());
         } finally {
             logger.detachAppender(log);
-            Files.delete(archive);
+            if (endsWithTheFile) {
+                Files.createFile(data(member).resolve("START_EMPTY"));
+            } else {
+                Files.delete(archive);
+            }
             start.get(ManualExampleMachines.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
         member.done("put", "k", "new");

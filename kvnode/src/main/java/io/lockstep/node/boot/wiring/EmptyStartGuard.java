@@ -10,6 +10,8 @@ import io.lockstep.node.datadir.identity.NodeIdentity;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -41,13 +43,13 @@ final class EmptyStartGuard {
         if (archive == null
                 || identity.address().incarnation() > 0
                 || DataDirEntry.FORMAT.isIn(config.dataDirectory())
-                || DataDirEntry.START_EMPTY.isIn(config.dataDirectory())
                 || new DataDirState(config.dataDirectory()).hasState()) {
             return;
         }
+        Path startEmpty = DataDirEntry.START_EMPTY.in(config.dataDirectory());
         String advice = ". To start empty on purpose, give the members a new --archive, or create the file "
-                + DataDirEntry.START_EMPTY.in(config.dataDirectory()) + " on each";
-        if (hasHistory(archive, advice)) {
+                + startEmpty + " on each";
+        if (forbidsStart(archive, startEmpty, advice)) {
             String why = "this member has no data, but the archive " + archive.url() + " has a cluster's history: get"
                     + " the data back with \"kv recover\" (docs/operate/recovery.md)" + advice;
             // If the other members are only down, a later start replaces this one.
@@ -57,8 +59,9 @@ final class EmptyStartGuard {
         }
     }
 
-    private static boolean hasHistory(ArchiveSettings archive, String advice) throws RaftStartException {
-        for (int attempt = 1; ; attempt++) {
+    private static boolean forbidsStart(ArchiveSettings archive, Path startEmpty, String advice)
+            throws RaftStartException {
+        for (int attempt = 1; !Files.exists(startEmpty); attempt++) {
             try (EncryptingStore store = ArchiverFactory.open(archive)) {
                 return !new StoreObjectLister(store).chains().isEmpty();
             } catch (IOException e) {
@@ -73,5 +76,6 @@ final class EmptyStartGuard {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         }
+        return false;
     }
 }
