@@ -109,16 +109,18 @@ public final class Txn {
         if (setting.hasMaxStalenessMillis()) {
             changed.setMaxStalenessMillis(setting.getMaxStalenessMillis());
         }
-        return new Txn(conditions, success, failure, changed.build());
+        return with(changed);
     }
 
     /** Sets when a transaction that writes is acknowledged: any level but {@link Ack#ACCEPTED}. */
     public Txn ack(Ack ack) {
-        return new Txn(
-                conditions,
-                success,
-                failure,
-                settings.toBuilder().setAck(ack.wire()).build());
+        return with(settings.toBuilder().setAck(ack.wire()));
+    }
+
+    private Txn with(TxnRequest.Builder changedSettings) {
+        Txn copy = new Txn(conditions, success, failure, changedSettings.build());
+        copy.askedForSteps = askedForSteps;
+        return copy;
     }
 
     /**

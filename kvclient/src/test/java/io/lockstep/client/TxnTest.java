@@ -68,12 +68,14 @@ final class TxnTest {
         Txn _ = conditional.otherwise(GET);
         Txn _ = plain.then(PUT);
 
-        for (Txn txn : List.of(conditional, conditional, plain, Txn.of(Op.txn(plain)))) {
+        for (Txn txn : List.of(conditional, conditional, conditional.ack(Ack.ALL), plain, Txn.of(Op.txn(plain)))) {
             assertThatIllegalStateException()
                     .isThrownBy(txn::toRequest)
                     .withMessageContainingAll("has no steps", "txn = txn.then(...)", "commit txn.then()");
         }
         assertThat(conditional.then().toRequest().getCompareCount()).isOne();
+        assertThat(conditional.ack(Ack.ALL).then(PUT).toRequest().getSuccessCount())
+                .isOne();
     }
 
     @Test
