@@ -80,7 +80,11 @@ public record AttemptFailure(
     /** The prefix of the error for a membership change that arrives while the previous change is unfinished. */
     private static final String VOTER_IS_CHANGING = "lockstep: voters change one at a time";
 
-    private static final Set<String> BEFORE_PROPOSING = Set.of(NO_LEADER, TOO_MANY_REQUESTS, LEARNER);
+    private static final Set<String> BEFORE_PROPOSING = Set.of(
+            NO_LEADER,
+            TOO_MANY_REQUESTS,
+            LEARNER,
+            "etcdserver: re-configuration failed due to not enough started members");
 
     /** The prefixes of a standby's errors for writes, and for reads that the leading site must confirm. */
     private static final List<String> STANDBY_REFUSALS = List.of(

@@ -19,6 +19,7 @@ final class AttemptFailureTest {
         # code            | text                                                                  | effect   | retry
         UNAVAILABLE       | etcdserver: no leader                                                 | DEFINITE | NEXT_ENDPOINT
         UNKNOWN           | etcdserver: too many requests                                         | DEFINITE | AFTER_BACKOFF
+        UNKNOWN           | etcdserver: re-configuration failed due to not enough started members | DEFINITE | NEVER
         FAILED_PRECONDITION | etcdserver: rpc not supported for learner                           | DEFINITE | NEXT_ENDPOINT
         UNAVAILABLE       | etcdserver: rpc not supported for learner                             | DEFINITE | NEXT_ENDPOINT
         UNAVAILABLE       | lockstep: voters change one at a time, and one is still joining       | DEFINITE | NEXT_ENDPOINT
