@@ -93,7 +93,7 @@ final class Handshake {
             return "cluster id " + Long.toHexString(hello.getClusterId()) + " is not "
                     + Long.toHexString(config.cluster().id())
                     + ": the two belong to different clusters; check the initial cluster and its token, and that"
-                    + " both were restored from the same data, if any: after \"kv recover\", from its newest file";
+                    + " any restore used the same data and the same release: after \"kv recover\", from its newest file";
         }
         PeerMember self = config.me();
         if (hello.getToMember() != self.memberId()
